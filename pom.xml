@@ -96,9 +96,10 @@
 
     <!--
       How the tests run: flags of their JVMs, and how many of these work side by side; 1C is one per processor. With the
-      optimizing compiler they would take twice the processor time, because none of them runs for long.
+      optimizing compiler they would take twice the processor time, because none of them runs for long. New servers do not
+      wait 2 s for members of an earlier cluster; OperatorSequencesIT tests that wait in simulated time.
     -->
-    <raftkv.test.flags>-ea -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${raftkv.jvm.flags}</raftkv.test.flags>
+    <raftkv.test.flags>-ea -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Draftkv.wait-for-members=false ${raftkv.jvm.flags}</raftkv.test.flags>
     <raftkv.test.jvms>1C</raftkv.test.jvms>
     <!-- Each module chooses the order in which its longest tests come early. Otherwise one processor waits for the last. -->
     <raftkv.test.order>alphabetical</raftkv.test.order>

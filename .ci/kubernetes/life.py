@@ -176,7 +176,7 @@ run(f"ip -n {first.network} route add blackhole 10.77.1.0/24")
 helm("replicas=3", "--no-hooks")
 for name in ("kv-1", "kv-2"):
     pod = wait_for(name, lambda: kubelet.current().get(name))
-    wait_for(f"{name} to wait", lambda: "start [https://kv-0.kv-peers.shop.svc.cluster.local:2380]" in log_of(pod))
+    wait_for(f"{name} to wait", lambda: "no cluster found" in log_of(pod))
     require(pod.probe(pod.spec["containers"][0]["livenessProbe"]) and not pod.is_ready, f"{name} must be alive, but not ready")
 run(f"ip -n {first.network} route delete blackhole 10.77.1.0/24")
 ids = settle(3, ids)

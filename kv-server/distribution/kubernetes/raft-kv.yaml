@@ -196,7 +196,7 @@ spec:
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --initial-cluster=$(MEMBERS),$(POD_NAME)=http://$(POD_NAME).raft-kv-peers.raft-kv.svc.cluster.local:2380
             - --initial-cluster-token=raft-kv.raft-kv
-            - --initial-cluster-state=auto
+            - --initial-cluster-state=join
             - --rebuild-from-peers=auto
             - "--auto-compaction-retention=8"
           env:
@@ -257,3 +257,49 @@ spec:
         resources:
           requests:
             storage: 20Gi
+---
+# Creates the cluster once. The servers never do, so pods that have lost all their volumes wait. A job cannot be changed, so its
+# name depends on the values.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: raft-kv-init-c2586e
+  namespace: "raft-kv"
+  labels:
+    app.kubernetes.io/name: raft-kv
+    app.kubernetes.io/instance: "raft-kv"
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: raft-kv
+        app.kubernetes.io/instance: "raft-kv"
+    spec:
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      automountServiceAccountToken: false
+      restartPolicy: Never
+      containers:
+        - name: init
+          image: "raft-kv:0.1.0-SNAPSHOT"
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command:
+            - java
+            - "@/kvutl"
+            - init
+            - http://raft-kv-0.raft-kv-peers.raft-kv.svc.cluster.local:2380
+            - --timeout-seconds=3600
+          resources:
+            requests: { cpu: 100m, memory: 256Mi }

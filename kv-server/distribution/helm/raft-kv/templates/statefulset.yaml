@@ -78,11 +78,11 @@ spec:
             - --listen-metrics-urls=http://0.0.0.0:2381
             {{- /*
               With its own entry, a pod that kubectl scale has added can join. A list of fewer than three must be complete:
-              if its pods lost their volumes, they would form a second cluster beside the pods that they do not know.
+              if its pods lost their volumes, they would not find the pods that they do not know.
             */}}
             - --initial-cluster=$(MEMBERS){{ if ge $replicas 3 }},$(POD_NAME)={{ $ownUrl }}{{ end }}
             - --initial-cluster-token={{ $name }}.{{ .Release.Namespace }}
-            - --initial-cluster-state=auto
+            - --initial-cluster-state=join
             - --rebuild-from-peers=auto
             {{- if $serverSecret }}
             - --cert-file=/tls/server/tls.crt

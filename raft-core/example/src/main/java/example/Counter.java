@@ -48,6 +48,7 @@ public final class Counter implements InMemoryStateMachine.State<ByteBuffer>, Qu
     private static RaftServer.Builder server(long id) {
         return RaftServer.builder(CLUSTER, id, address(id), Path.of("data", CLUSTER + "-" + id))
                 .serveClients()
+                .join(FIRST)
                 .listener(RaftListener.whileLeader(fencingToken -> {
                     for (; ; Thread.sleep(5_000)) { // until this server no longer leads
                         System.out.println("server " + id + " leads with fencing token " + fencingToken);
@@ -67,9 +68,9 @@ public final class Counter implements InMemoryStateMachine.State<ByteBuffer>, Qu
     public static void main(String[] args) {
         long number = Long.parseLong(args[1]);
         switch (args[0]) {
-            case "bootstrap" -> server(number).bootstrap(FIRST).start(new Counter());
-            case "join" -> server(number).join(FIRST).start(new Counter());
-            case "recover" -> server(number).recover(Counter::new, Path.of(args[2]));
+            case "init" -> server(number).init(new Counter()); // once, for one server
+            case "init-from" -> server(number).initFromSurvivors(Counter::new, Path.of(args[2]));
+            case "start" -> server(number).start(new Counter());
             default -> count(number);
         }
     }

@@ -34,6 +34,12 @@ import org.jspecify.annotations.Nullable;
  * and throw the same exceptions as those of {@link KvClient}.
  */
 public final class Backups {
+    /** As {@link Target#addedRevisions}: raises the revision above all that clients may have seen, also after earlier restores. */
+    public static final long ABOVE_ALL_REVISIONS = Long.MIN_VALUE;
+
+    /** What a server adds instead, if it is of an earlier release or its clock is behind. */
+    private static final long FALLBACK_BUMP = 1_000_000_000;
+
     private static final int PART_BYTES = 64 << 10;
 
     /** Which replicas a snapshot may come from. */
@@ -57,7 +63,7 @@ public final class Backups {
     /**
      * The keyspace to restore. A setting that is null is that of the replaced keyspace, or else the default.
      *
-     * @param addedRevisions raises the revision, and compacts up to there; may be 0
+     * @param addedRevisions raises the revision, and compacts up to there; may be 0 or {@link #ABOVE_ALL_REVISIONS}
      */
     public record Target(
             String name,
@@ -168,9 +174,11 @@ public final class Backups {
         Optional.ofNullable(target.replicas()).ifPresent(settings::setReplicas);
         Optional.ofNullable(target.quotaBytes()).ifPresent(settings::setQuotaBytes);
         Optional.ofNullable(target.rate()).ifPresent(settings::setRate);
+        boolean raises = target.addedRevisions() == ABOVE_ALL_REVISIONS;
         return RestoreKeyspaceRequest.newBuilder()
                 .setSettings(settings)
-                .setBumpRevision(target.addedRevisions())
+                .setBumpRevision(raises ? FALLBACK_BUMP : target.addedRevisions())
+                .setRaiseRevision(raises)
                 .setReplace(
                         switch (target.existing()) {
                             case KEEP -> RestoreKeyspaceRequest.Replace.NOTHING;

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Get;
 import io.raftkv.client.KeyRange;
+import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LostMajorityIT {
     private static final List<String> KEYSPACES = List.of("default", "events");
+    private static final String JOIN = "--initial-cluster-state=join";
     private static final int WRITES = 20;
 
     @TempDir
@@ -159,11 +161,92 @@ class LostMajorityIT {
         cluster.stop(3);
 
         assertThatThrownBy(() -> cluster.startWith(1, "--force-new-cluster"))
-                .hasMessageContainingAll(cluster.peerUrl(2), "start without the flag");
+                .hasMessageContainingAll(cluster.peerUrl(2).replace("http://", ""), "has not lost its majority");
 
         cluster.start(1);
         await().untilAsserted(
                         () -> assertThat(cluster.kvctl(1, "get missed").ok()).contains("yes"));
+    }
+
+    @Test
+    void linksToAnotherDiskAndAForgottenRebuildFlagDoNotDisturbAForce() throws IOException {
+        copySurvivor(cluster.data(1));
+        var links = List.of(cluster.data(1).resolve("raft"), cluster.data(1).resolve("keyspaces/raft"));
+        for (Path link : links) {
+            Files.createSymbolicLink(link, Files.move(link, directory.resolve("disk-" + links.indexOf(link))));
+        }
+        String rebuild =
+                "--rebuild-from-peers=" + StoredIdentity.of(cluster.data(1)).hexMemberId();
+
+        cluster.startWith(1, "--force-new-cluster", rebuild);
+
+        assertRecovered();
+        assertThat(links).allMatch(Files::isSymbolicLink);
+        try (var former = Files.newDirectoryStream(cluster.data(1), "before-recovery-*")) {
+            assertThat(kvutl("recover --dry-run " + former.iterator().next()).ok())
+                    .contains("events: from")
+                    .doesNotContain("damaged");
+        }
+    }
+
+    @Test
+    void serversWithTlsKeepOneConfigurationFromInitThroughARecovery() throws IOException {
+        cluster.withPeerTls();
+        String config = "--config-file="
+                + Files.writeString(
+                        directory.resolve("n1.yaml"),
+                        "name: n1\ndata-dir: %s\nlisten-peer-urls: %s\npeer-auto-tls: true\n"
+                                .formatted(cluster.data(1), cluster.peerUrl(1)));
+        var starts = IntStream.of(1, 2, 3)
+                .mapToObj(member -> CompletableFuture.runAsync(
+                        () -> cluster.startWith(member, JOIN),
+                        task -> Thread.ofPlatform().daemon().start(task)))
+                .toList();
+        await().ignoreExceptions().until(() -> cluster.page(1, "/readyz").contains("run 'kvutl init' once"));
+        assertThat(kvutl("init " + config).ok()).contains("is running");
+        starts.forEach(CompletableFuture::join);
+        assertThat(kvutl("init " + config).ok()).contains("exists already");
+        cluster.kvctl(2, "put first yes").ok();
+        cluster.kvctl(1, "put kept yes").ok();
+        String former = cluster.server(1).identity().hexClusterId();
+        cluster.stop(1, 3);
+        String recover = "recover " + Files.move(cluster.data(1), directory.resolve("survivor")) + " " + config;
+
+        assertThat(kvutl(recover + " --dry-run").ok()).contains("WARNING", "has not lost its majority");
+        assertThat(kvutl(recover).failed()).contains("has not lost its majority", "--abandon-cluster=" + former);
+        assertThat(kvutl(recover + " --abandon-cluster=" + former).ok()).contains("are left out");
+        assertThatThrownBy(() -> cluster.startWith(1, JOIN)).hasMessageContaining("belongs to cluster " + former);
+
+        cluster.stop(2);
+        DirectoryTree.delete(cluster.data(2));
+        cluster.startWith(1, JOIN);
+        cluster.startWith(2, JOIN, "--rebuild-from-peers=f00d");
+        await().untilAsserted(
+                        () -> assertThat(cluster.kvctl(2, "get kept").ok()).contains("yes"));
+    }
+
+    @Test
+    void backupOfARecoveryRaisesTheRevisionAlikeOnAllMembers() {
+        Path backup = directory.resolve("recovered");
+        kvutl("recover " + images.resolve("n1") + " --save=" + backup).ok();
+        for (int member = 1; member <= 3; member++) {
+            kvutl("snapshot restore %s --name=n%d --initial-advertise-peer-urls=%s --data-dir=%s --initial-cluster=%s"
+                            .formatted(
+                                    backup,
+                                    member,
+                                    cluster.peerUrl(member),
+                                    cluster.data(member),
+                                    cluster.initialCluster()))
+                    .ok();
+        }
+
+        cluster.start(1, 2, 3);
+
+        assertRecovered();
+        cluster.kvctl(1, "keyspace restore copy --raise-revision " + backup.resolve("default.db"))
+                .ok();
+        assertThat(cluster.kvctl(1, "--keyspace=copy get k1 --rev=2000000000").failed())
+                .contains("compacted");
     }
 
     @Test
@@ -195,8 +278,7 @@ class LostMajorityIT {
 
         for (String flag :
                 List.of("--force-new-cluster=false", "--force-new-cluster", "--initial-cluster-state=auto")) {
-            assertThatThrownBy(() -> cluster.startWith(1, flag))
-                    .hasMessageContaining("delete the directory and recover again");
+            assertThatThrownBy(() -> cluster.startWith(1, flag)).hasMessageContaining("is incomplete");
         }
     }
 

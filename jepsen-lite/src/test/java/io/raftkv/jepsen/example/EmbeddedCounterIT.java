@@ -93,6 +93,7 @@ class EmbeddedCounterIT {
         try (var unused = reservePorts()) {
             Process three = run("servers", 1);
             await().atMost(PATIENCE).until(() -> !leaders().isEmpty());
+            awaitVoters(3);
             Process client = run("client", 1, "count", "3000");
             await().atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(5))
@@ -109,16 +110,8 @@ class EmbeddedCounterIT {
             await().atMost(PATIENCE)
                     .until(() -> Long.parseLong(leaders().getLast().group(2)) > Long.parseLong(killed.group(2)));
 
-            Process fourth = run("fourth", 1, "join", "4");
-            try (var observer = new RaftClient(
-                    1,
-                    IntStream.rangeClosed(1, 3)
-                            .mapToObj(id -> "127.0.0.1:" + (ports + id))
-                            .toArray(String[]::new))) {
-                await().atMost(PATIENCE)
-                        .ignoreExceptions()
-                        .until(() -> observer.members().join().voters().size() == SERVERS);
-            }
+            Process fourth = run("fourth", 1, "start", "4");
+            awaitVoters(SERVERS);
             assertThat(count(1)).isEqualTo("total 3001"); // three of four, so the new server has it
 
             kill(three);
@@ -126,6 +119,20 @@ class EmbeddedCounterIT {
             var unusedServer = run("recovered", 2, "recover", "1", "data/1-4");
             await().atMost(PATIENCE).until(() -> output("recovered").contains("leads"));
             assertThat(count(2)).isEqualTo("total 3002");
+        }
+    }
+
+    private void awaitVoters(int count) {
+        try (var observer = new RaftClient(
+                1,
+                IntStream.rangeClosed(1, 3)
+                        .mapToObj(id -> "127.0.0.1:" + (ports + id))
+                        .toArray(String[]::new))) {
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(
+                            () -> observer.members().join(),
+                            members -> members.voters().size() == count && !members.isJoint());
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.client.KeyspaceOverview;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
+import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.UnavailableException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Saves all keyspaces of a cluster into a directory; see {@link BackupCatalog}. Each is saved as of its own moment. */
 final class ClusterBackup {
+    private static final String EARLIER_RELEASE =
+            "the server is an etcd, or its release is too old for --all-keyspaces. Use"
+                    + " 'kvctl snapshot save FILE', and repeat that with --keyspace=NAME for each further keyspace";
+
     private final Kvctl kvctl;
     private final KvClient client;
     private final List<Origin> given;
@@ -98,6 +103,11 @@ final class ClusterBackup {
             all = client.keyspaces().localOverview("");
             isListCurrent = false;
             errors.println("WARNING: no majority has confirmed the list of keyspaces");
+        } catch (RequestRefusedException refused) {
+            if (isUnknownCall(refused)) {
+                errors.println("kvctl snapshot save: " + EARLIER_RELEASE);
+            }
+            throw refused;
         }
         var entries = new ArrayList<BackupCatalog.Entry>();
         entries.add(save(new BackupCatalog.Entry(BackupCatalog.FIRST, 0, 0, 0), directory));
@@ -207,10 +217,16 @@ final class ClusterBackup {
                 return "";
             } catch (KvException failed) {
                 Files.deleteIfExists(file);
-                reason = reason.isEmpty() ? failed.getMessage() : reason;
+                if (reason.isEmpty()) {
+                    reason = failed.getMessage() + (isUnknownCall(failed) ? "; " + EARLIER_RELEASE : "");
+                }
             }
         }
         return reason;
+    }
+
+    private static boolean isUnknownCall(KvException failure) {
+        return failure.code().equals("UNIMPLEMENTED");
     }
 
     private static boolean isBackup(Path directory) throws IOException {

@@ -51,7 +51,12 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
                     + ", which may have later writes; if they are lost for good, add --confirm " + name);
         }
         var target = new Backups.Target(
-                name, Backups.Existing.REPLACE_IF_WITHOUT_MAJORITY, null, null, null, flags.addedRevisions());
+                name,
+                Backups.Existing.REPLACE_IF_WITHOUT_MAJORITY,
+                null,
+                null,
+                null,
+                flags.addedRevisions(Backups.ABOVE_ALL_REVISIONS));
         try (var client = kvctl().connectToFirstKeyspace()) {
             var status = client.keyspaces().status(name);
             client.backups().dryRun(target);

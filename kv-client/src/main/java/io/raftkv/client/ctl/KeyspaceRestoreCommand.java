@@ -67,7 +67,7 @@ final class KeyspaceRestoreCommand extends Subcommand implements Callable<Intege
             flags.restore(
                     kvctl(),
                     client,
-                    new Backups.Target(name, existing, replicas, quota, rate, flags.addedRevisions()),
+                    new Backups.Target(name, existing, replicas, quota, rate, flags.addedRevisions(0)),
                     file,
                     err());
             return 0;

@@ -6,7 +6,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** What {@code keyspace restore} and {@code keyspace recover} have in common: their flags, and the upload. */
 final class RestoreFlags {
@@ -15,10 +20,18 @@ final class RestoreFlags {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            defaultValue = "0",
             description =
                     "Raise the revision by this number, and compact up to there, so that programs which watch keys read them again.")
-    private long addedRevisions;
+    private @Nullable Long addedRevisions;
+
+    @Option(
+            names = "--raise-revision",
+            description =
+                    "The same, but above all revisions that clients may have seen. For recover, that is the default.")
+    private boolean raisesRevision;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--no-wait", description = KeyspaceCommand.NO_WAIT)
     private boolean noWait;
@@ -26,8 +39,12 @@ final class RestoreFlags {
     @Option(names = "--dry-run", description = "Only show what would be done, and why.")
     private boolean isDryRun;
 
-    long addedRevisions() {
-        return addedRevisions;
+    /** See {@link Backups.Target#addedRevisions}. */
+    long addedRevisions(long byDefault) {
+        if (raisesRevision && addedRevisions != null) {
+            throw new ParameterException(spec.commandLine(), "give either --raise-revision or --bump-revision");
+        }
+        return raisesRevision ? Backups.ABOVE_ALL_REVISIONS : Objects.requireNonNullElse(addedRevisions, byDefault);
     }
 
     boolean isDryRun() {

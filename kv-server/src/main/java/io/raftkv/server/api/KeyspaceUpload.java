@@ -11,6 +11,7 @@ import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.backup.restore.BackupException;
+import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
 import io.raftkv.server.mvcc.KvException;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -44,7 +46,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         Path fileFor(long bytes);
 
         /** Fills a new store, durably, and returns its id. */
-        long prepare(Path snapshot, long addedRevisions) throws BackupException;
+        long prepare(Path snapshot, StoreRestore how) throws BackupException;
 
         /** Deletes a store. */
         void discard(long id);
@@ -149,7 +151,8 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         }
         try {
             receive(first, file);
-            return site.prepare(file, first.getBumpRevision());
+            long floor = first.getRaiseRevision() ? StoreRestore.floorAt(Instant.now()) : 0;
+            return site.prepare(file, new StoreRestore(StoreRestore.AuthPolicy.KEPT, first.getBumpRevision(), floor));
         } catch (BackupException unusable) {
             throw invalid(String.valueOf(unusable.getMessage()).replace(file.toString(), "the file"));
         } finally {

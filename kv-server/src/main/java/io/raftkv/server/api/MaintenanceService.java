@@ -29,7 +29,7 @@ import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.LeaderTransfer;
+import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.observe.Health;
@@ -257,7 +257,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
         Responses.send(
-                LeaderTransfer.moveLeader(node, request.getTargetID()),
+                MemberChanges.moveLeader(node, request.getTargetID()),
                 moved -> MoveLeaderResponse.newBuilder()
                         .setHeader(store.header())
                         .build(),

@@ -52,6 +52,7 @@ final class Summary {
             "settings",
             "replace",
             "bump_revision",
+            "raise_revision",
             "shrink",
             "version",
             "options",

@@ -10,8 +10,11 @@ public sealed interface ClusterStart {
     /** The only instance of {@link Joining}. */
     ClusterStart EXISTING = new Joining();
 
-    /** The only instance of {@link Searching}. */
-    ClusterStart AUTO = new Searching();
+    /** Searches, and may create the cluster by itself. */
+    ClusterStart AUTO = new Searching(true);
+
+    /** Searches, and creates a cluster only at the command {@code kvutl init}. */
+    ClusterStart JOIN = new Searching(false);
 
     /** The server forms a new cluster together with others. */
     record Founding() implements ClusterStart {}
@@ -24,11 +27,21 @@ public sealed interface ClusterStart {
      * damaged member.
      *
      * @param damaged id of the damaged member
+     * @param otherwise how a server without data starts if the cluster has no such member; never creates a cluster by itself
      */
-    record Rebuilding(long damaged) implements ClusterStart {}
+    record Rebuilding(long damaged, ClusterStart otherwise) implements ClusterStart {
+        /** For a server that does not add itself. */
+        public Rebuilding(long damaged) {
+            this(damaged, EXISTING);
+        }
+    }
 
-    /** The server joins the cluster if there is one. It forms a new one if no initial member has data. */
-    record Searching() implements ClusterStart {}
+    /**
+     * The server joins the cluster if there is one.
+     *
+     * @param createsCluster whether it forms a new one without a command, if no initial member has data
+     */
+    record Searching(boolean createsCluster) implements ClusterStart {}
 
     /**
      * If the cluster has a member with this server's name and peer URL whose data this server lacks, the server

@@ -46,9 +46,10 @@ final class ServerFlags {
             "--initial-cluster-state",
             "STATE",
             "new",
-            "'new': the members of --initial-cluster form a cluster. 'existing': this member was added to an existing"
-                    + " cluster (kvctl member add). 'auto': join the cluster if there is one, and form it if all members"
-                    + " of --initial-cluster run without data. Ignored if the data directory has data.");
+            "What a server without data does. 'join': join the cluster, and never create one without 'kvutl init'; right for"
+                    + " every start. 'auto': the same, but create it if all members of --initial-cluster run without data."
+                    + " 'new': form a cluster with a majority of them. 'existing': become the member that 'kvctl member add'"
+                    + " has announced.");
     private static final Flag INITIAL_CLUSTER_TOKEN = FLAGS.text(
             "--initial-cluster-token",
             "TOKEN",
@@ -61,12 +62,17 @@ final class ServerFlags {
                     + " replace it with a new member, its data is moved aside, and this server starts as the new member."
                     + " Ignored if the data belongs to another member, such as the new one. 'auto': replace the member"
                     + " with this server's name and peer URL if the data directory is empty. Together with"
-                    + " --initial-cluster-state=auto, a server that was removed also joins again.");
+                    + " --initial-cluster-state=join or auto, a server that was removed also joins again.");
     private static final Flag FORCE_NEW_CLUSTER = FLAGS.off(
             "--force-new-cluster",
             "After a majority was lost for good: recover everything in this server's logs, in all keyspaces, as a new cluster"
                     + " with this server as its only member. Raises the revision, and compacts the history."
                     + " Has no effect if the last start had this flag, too.");
+    private static final Flag ABANDON_CLUSTER = FLAGS.text(
+            "--abandon-cluster",
+            "ID,...",
+            "Create a cluster although members of this one are running, and give up the writes that only they have. The"
+                    + " refusal names the id.");
     private static final Flag REBUILD_DELAY = FLAGS.duration(
             "--rebuild-delay",
             "1m",
@@ -233,7 +239,11 @@ final class ServerFlags {
                 tls.clientSecurity(),
                 clientConnections(),
                 new InitialCluster(
-                        members, values.text(INITIAL_CLUSTER_TOKEN), start(), values.isOn(FORCE_NEW_CLUSTER)),
+                        members,
+                        values.text(INITIAL_CLUSTER_TOKEN),
+                        start(),
+                        values.isOn(FORCE_NEW_CLUSTER),
+                        InitialCluster.parseAbandoned(values.textOrNull(ABANDON_CLUSTER))),
                 new ServerTimers(
                         Duration.ofMillis(values.intNumber(HEARTBEAT_INTERVAL)),
                         Duration.ofMillis(values.intNumber(ELECTION_TIMEOUT)),
@@ -291,17 +301,19 @@ final class ServerFlags {
         var ofState = switch (state) {
             case "new" -> ClusterStart.NEW;
             case "existing" -> ClusterStart.EXISTING;
+            case "join" -> ClusterStart.JOIN;
             case "auto" -> ClusterStart.AUTO;
             default ->
                 throw new StartRefusedException(
-                        "--initial-cluster-state '" + state + "': expected 'new', 'existing' or 'auto'");
+                        "--initial-cluster-state '" + state + "': expected 'new', 'existing', 'join' or 'auto'");
         };
         var damagedMember = values.textOrNull(REBUILD);
         var delay = values.duration(REBUILD_DELAY);
         if ("auto".equals(damagedMember)) {
             return new ClusterStart.RebuildingIfLost(ofState, delay);
         }
-        return damagedMember == null ? ofState : new ClusterStart.Rebuilding(memberId(damagedMember));
+        var withoutCreating = ofState instanceof ClusterStart.Searching ? ClusterStart.JOIN : ClusterStart.EXISTING;
+        return damagedMember == null ? ofState : new ClusterStart.Rebuilding(memberId(damagedMember), withoutCreating);
     }
 
     private static long memberId(String text) {

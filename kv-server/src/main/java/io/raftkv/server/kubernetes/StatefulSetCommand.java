@@ -74,7 +74,6 @@ public final class StatefulSetCommand implements Runnable {
                             description = "The name of this pod. Default: the variable POD_NAME")
                     String pod)
             throws InterruptedException {
-        PeerClient.prepareProcess();
         var url = Url.parse("--peer-domain", domain);
         if ((url.scheme() == Url.Scheme.HTTPS) != (tls != null)) {
             throw new StartRefusedException("--peer-tls-dir is required for https, and has no effect with http");

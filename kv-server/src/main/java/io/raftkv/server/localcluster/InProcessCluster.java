@@ -1,6 +1,7 @@
 package io.raftkv.server.localcluster;
 
 import io.raftkv.raft.core.DebugText;
+import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
@@ -37,6 +38,7 @@ final class InProcessCluster implements AutoCloseable {
     /** Starts all servers. If one of them cannot start, none keeps running. */
     static InProcessCluster start(List<LocalMember> members, Path clusterDir) {
         System.setProperty("raftkv.peer-ping-timeout-seconds", "86400");
+        System.setProperty(PeerSurvey.WAIT_PROPERTY, "false"); // each server is told all members
         var cluster = new InProcessCluster();
         try {
             cluster.startAll(members, clusterDir);

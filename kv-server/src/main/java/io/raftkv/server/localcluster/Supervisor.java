@@ -1,6 +1,7 @@
 package io.raftkv.server.localcluster;
 
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.localcluster.live.LiveTrace;
 import io.raftkv.server.localcluster.live.PageServer;
 import java.io.IOException;
@@ -94,7 +95,8 @@ final class Supervisor implements AutoCloseable {
         variables.put("RAFTKV_ENABLE_FAULT_INJECTION", "true");
         variables.put(
                 "RAFTKV_JAVA_OPTS",
-                System.getenv().getOrDefault("RAFTKV_JAVA_OPTS", "") + " " + network.jvmFlag(member));
+                System.getenv().getOrDefault("RAFTKV_JAVA_OPTS", "") + " " + network.jvmFlag(member) + " -D"
+                        + PeerSurvey.WAIT_PROPERTY + "=false"); // each server is told all members
         return variables;
     }
 

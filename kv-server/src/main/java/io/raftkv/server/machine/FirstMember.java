@@ -1,5 +1,6 @@
 package io.raftkv.server.machine;
 
+import io.raftkv.raft.node.LeaderTransfer;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.Scheduler;
 import io.raftkv.raft.node.StepObserver;
@@ -19,7 +20,6 @@ import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.LeaderTransfer;
 import io.raftkv.server.members.MemberIdAllocator;
 import io.raftkv.server.members.Pause;
 import io.raftkv.server.members.PeerUrlWatch;

@@ -53,10 +53,10 @@ final class PreparedStores implements KeyspaceUpload.Site {
     }
 
     @Override
-    public long prepare(Path snapshot, long addedRevisions) throws BackupException {
+    public long prepare(Path snapshot, StoreRestore how) throws BackupException {
         long id = random.nextLong(Long.MIN_VALUE, 0);
         try (var empty = rocks.get().store(id)) {
-            new StoreRestore(StoreRestore.AuthPolicy.KEPT, addedRevisions).fill(empty, snapshot, maxValueBytes);
+            how.fill(empty, snapshot, maxValueBytes);
             return id;
         } catch (BackupException | RuntimeException e) {
             discard(id);

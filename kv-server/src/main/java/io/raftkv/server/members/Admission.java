@@ -122,7 +122,10 @@ public final class Admission {
 
     private void check(NewcomerRequest newcomer) {
         var token = identity.token().isEmpty() ? config.cluster().token() : identity.token();
-        if (!newcomer.getToken().equals(token)) {
+        // A restore needs no token, so the one in the flags is valid, too.
+        boolean isConfigured = identity.origin() == ClusterIdentity.Origin.RESTORED
+                && newcomer.getToken().equals(config.cluster().token());
+        if (!newcomer.getToken().equals(token) && !isConfigured) {
             throw new RefusedException("this cluster has another --initial-cluster-token"
                     + (identity.origin() == ClusterIdentity.Origin.RESTORED ? ", that of its restore" : ""));
         }
@@ -177,7 +180,7 @@ public final class Admission {
         if (requiresUsers.getAsBoolean() && !knowsPeers && !config.cluster().isAutomatic()) {
             throw new RefusedException(
                     "this cluster requires users, so only root can change its members (kvctl member),"
-                            + " unless they run with --peer-client-cert-auth or --initial-cluster-state=auto");
+                            + " unless they run with --peer-client-cert-auth or --initial-cluster-state=auto or join");
         }
     }
 

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Bootstrap {
 
+    /** How an operator insists on a new cluster; see {@link CreationGuard.Refusal#message}. */
+    public static final String ABANDON_FLAG = "--abandon-cluster=%s";
+
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
 
     private final ServerConfig config;
@@ -64,19 +67,20 @@ public final class Bootstrap {
 
     /**
      * Finds out which member this server is. Can block for several seconds, because it may have to ask other members.
-     * With a flag that is set to {@code auto}, it blocks until the server has found its place.
+     * With a flag that is set to {@code auto} or {@code join}, it blocks until the server has found its place.
      *
      * @throws StartRefusedException if the server must not start, or cannot find out which member it is
      * @throws MemberRemovedException if this member was removed from the cluster
      */
     public ClusterIdentity identify() {
-        if (config.cluster().start() instanceof ClusterStart.Rebuilding(long damaged)) {
-            var rebuild = new Rebuild(config, peers, damaged);
+        if (config.cluster().start() instanceof ClusterStart.Rebuilding rebuilding) {
+            var rebuild = new Rebuild(config, peers, rebuilding.damaged());
             if (rebuild.isDue()) {
                 return rebuild.newIdentity();
             }
         }
         while (true) {
+            DataParts.requireComplete(config.dataDir());
             var written = file.read();
             var identity = written == null ? firstIdentity() : laterIdentity(written);
             if (identity != null) {
@@ -99,6 +103,11 @@ public final class Bootstrap {
         if (removed) {
             throw new MemberRemovedException(identity);
         }
+        return written.isRestored() ? checkedForOtherClusters(identity) : identity;
+    }
+
+    private ClusterIdentity checkedForOtherClusters(ClusterIdentity identity) {
+        new FoundersSurvey(config, peers, identity, otherUrls(identity)).requireNoOtherCluster();
         return identity;
     }
 
@@ -107,9 +116,10 @@ public final class Bootstrap {
         warnOfEtcdData();
         var start = config.cluster().start();
         // If there is data but no file, this is a founder whose first start was interrupted.
-        boolean founds = config.cluster().startUnlessLost() instanceof ClusterStart.Founding || hasData();
+        var state = config.cluster().startUnlessLost();
+        boolean founds = state instanceof ClusterStart.Founding || (hasData() && !state.equals(ClusterStart.JOIN));
         if (founds && !(start instanceof ClusterStart.RebuildingIfLost && hasRunBefore())) {
-            return ClusterIdentity.founding(config);
+            return checkedForOtherClusters(ClusterIdentity.founding(config));
         }
         return config.cluster().isAutomatic() ? new ClusterDiscovery(config, peers, null, waiting).find() : join();
     }
@@ -210,13 +220,6 @@ public final class Bootstrap {
                     + (written.token().isEmpty() ? "" : ", token " + written.token()) + ", not to " + config.name()
                     + ", token " + token
                     + "; check --data-dir, --name and --initial-cluster-token");
-        }
-        if (written.origin() == ClusterIdentity.Origin.RESTORED
-                && start instanceof ClusterStart.Searching
-                && !token.equals(written.token())) {
-            LOG.warn(
-                    "--initial-cluster-token is not the token of the restore, so a server with these flags cannot join or"
-                            + " replace itself; give all servers the token of the restore");
         }
     }
 

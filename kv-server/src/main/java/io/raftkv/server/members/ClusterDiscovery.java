@@ -1,5 +1,6 @@
 package io.raftkv.server.members;
 
+import io.raftkv.client.ctl.Escapes;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * One search of a server without usable data for its place: as a founder, as a new member, or in the place of a member
  * whose data is lost.
  *
- * <p>A cluster is formed only if <em>every</em> initial member answers that it has no data. A majority would not be
+ * <p>A cluster is formed only if <em>every</em> initial member answers that it has no data, and that no member of an existing
+ * cluster connects to it. A majority would not be
  * enough: when a cluster of one grows to three, the two new servers are a majority, and the silent one has the data.
  * Everything else is decided by a majority of the running cluster, see {@link Admission}. The server never takes an id
  * that was used with another disk.
@@ -45,6 +47,7 @@ final class ClusterDiscovery {
     private final ClaimFile claim;
     private final NewcomerQuestion question;
     private final CandidateAnswer own;
+    private final FounderCandidate candidate;
 
     /** The member whose data this server lacks, and since when that is known; 0 before. */
     private long lost;
@@ -80,6 +83,7 @@ final class ClusterDiscovery {
                                 ? ClusterIdentity.founding(config).clusterId()
                                 : 0)
                 .build();
+        this.candidate = new FounderCandidate(own, config.cluster().abandoned());
     }
 
     /** The peer URLs of the other initial members. */
@@ -127,7 +131,7 @@ final class ClusterDiscovery {
     }
 
     private @Nullable ClusterIdentity search() {
-        var candidate = FounderCandidate.listen(peers, config.peer().listen(), own);
+        candidate.listen(peers, config.peer().listen());
         try (candidate) {
             var pause = Pause.RETRY;
             while (isUnchanged()) {
@@ -143,7 +147,9 @@ final class ClusterDiscovery {
     }
 
     private boolean isUnchanged() {
-        return Objects.equals(file.read(), removed) && claim.has(request().getClaim());
+        return Objects.equals(file.read(), removed)
+                && DataParts.isComplete(config.dataDir())
+                && claim.has(request().getClaim());
     }
 
     private NewcomerRequest request() {
@@ -175,6 +181,15 @@ final class ClusterDiscovery {
     }
 
     private @Nullable ClusterIdentity found() {
+        var current = candidate.currentAnswer();
+        if (!current.getRefusal().isEmpty()) {
+            return waitFor("no member of --initial-cluster answers, but " + current.getRefusal());
+        }
+        if (!config.cluster().startUnlessLost().equals(ClusterStart.AUTO) && !candidate.isAskedToInit()) {
+            return report(
+                    "no cluster found; start its members. If it is a new one, run 'kvutl init' once; if its data is lost,"
+                            + " see kv-server/docs/recovery.md");
+        }
         var candidates = peers.candidates(others(config));
         var silent = others(config).stream()
                 .filter(url -> !candidates.containsKey(url))
@@ -185,12 +200,19 @@ final class ClusterDiscovery {
         }
         var founders = new ArrayList<ClusterMember>();
         for (var entry : config.cluster().members()) {
-            var answer = candidates.getOrDefault(entry.peerUrl(), own);
+            var answer = candidates.getOrDefault(entry.peerUrl(), current);
             if (answer.getFounders() != own.getFounders()
                     || answer.getId() == 0
                     || founders.stream().anyMatch(other -> other.id() == answer.getId())) {
-                return waitFor(entry.peerUrl() + " would not form the same cluster; all initial members need the same"
-                        + " --initial-cluster and --initial-cluster-token, --initial-cluster-state=auto, and no data");
+                return waitFor(
+                        entry.peerUrl() + " would not form the same cluster; all initial members need the same"
+                                + " --initial-cluster and --initial-cluster-token, --initial-cluster-state=auto or join, and no data");
+            }
+            if (!answer.getRefusal().isEmpty()) {
+                return waitFor(entry.peerUrl() + " would not form a cluster: " + Escapes.of(answer.getRefusal()));
+            }
+            if (answer.getIsListening()) {
+                return null;
             }
             founders.add(new ClusterMember(
                     answer.getId(),
@@ -224,8 +246,9 @@ final class ClusterDiscovery {
     }
 
     private @Nullable ClusterIdentity join(Map<Url, MembersAnswer> answers) {
-        var request =
-                request().toBuilder().setReplacedId(isDelayOver() ? lost : 0).build();
+        var request = request().toBuilder()
+                .setReplacedId(isDelayOver() || isNamedByFlag(lost) ? lost : 0)
+                .build();
         var reasons = new ArrayList<String>();
         for (var url : answers.keySet()) {
             try {
@@ -236,6 +259,10 @@ final class ClusterDiscovery {
         }
         return waitFor("the cluster has not admitted this server: " + String.join("; ", reasons)
                 + ". If it has lost its majority for good, see kv-server/docs/recovery.md");
+    }
+
+    private boolean isNamedByFlag(long member) {
+        return config.cluster().start() instanceof ClusterStart.Rebuilding rebuilding && rebuilding.damaged() == member;
     }
 
     private boolean isDelayOver() {
@@ -256,9 +283,6 @@ final class ClusterDiscovery {
     }
 
     private @Nullable ClusterIdentity awaitData(NewcomerAnswer answer) {
-        if (!(config.cluster().start() instanceof ClusterStart.RebuildingIfLost rebuilding)) {
-            throw question.startedBefore(answer);
-        }
         long member = answer.getMembersList().stream()
                 .filter(other -> other.getPeerUrlsList().contains(question.peerUrl()))
                 .mapToLong(PeerMember::getId)
@@ -268,13 +292,24 @@ final class ClusterDiscovery {
             lost = member;
             lostSince = System.nanoTime();
         }
+        if (isNamedByFlag(member)) {
+            return null; // the next attempt replaces it
+        }
+        if (!(config.cluster().start() instanceof ClusterStart.RebuildingIfLost rebuilding)) {
+            throw question.startedBefore(answer);
+        }
         return waitFor("data directory " + config.dataDir() + " lacks the data of member " + Long.toHexString(lost)
                 + "; if its volume is not mounted yet, mount it. Otherwise this server replaces the member after "
                 + rebuilding.delay().toSeconds() + " s (--rebuild-delay)");
     }
 
-    /** Reports why this attempt has no result. */
+    /** Reports why this attempt has no result, also to {@code kvutl init}. */
     private @Nullable ClusterIdentity waitFor(String reason) {
+        candidate.waitsFor(reason);
+        return report(reason);
+    }
+
+    private @Nullable ClusterIdentity report(String reason) {
         waiting.accept(reason);
         // Texts of gRPC contain times, which must not make each attempt look new.
         var gist = reason.replaceAll("[0-9]+\\.[0-9]+s|[0-9]+ns", "");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -55,18 +56,21 @@ public record ClusterIdentity(
 
     /**
      * The identity of a founder whose data comes from a backup. Founders with different data get different cluster ids,
-     * so they never form a cluster.
+     * so they never form a cluster. Their member ids differ, too, so a forgotten flag names none of them. A single founder
+     * has nobody to agree with, and gets random ids.
      *
      * @param data identifies the restored data
      */
     public static ClusterIdentity restored(InitialMember own, List<InitialMember> founders, String token, String data) {
-        return founding(Origin.RESTORED, own, founders, token, data);
+        String unique = founders.size() == 1 ? UUID.randomUUID().toString() : data;
+        return founding(Origin.RESTORED, own, founders, token, unique);
     }
 
     private static ClusterIdentity founding(
             Origin origin, InitialMember own, List<InitialMember> founders, String token, String data) {
-        var members = founders.stream().map(member -> founder(member, token)).toList();
-        return founding(origin, founder(own, token), members, token, data);
+        var members =
+                founders.stream().map(member -> founder(member, token + data)).toList();
+        return founding(origin, founder(own, token + data), members, token, data);
     }
 
     /** The identity of one of these founders, whose ids are already known. */

@@ -81,7 +81,7 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
         var aside = asideFor(dataDir, Kind.DAMAGED);
         try {
             Files.copy(dataDir.resolve("member"), Files.createDirectories(aside).resolve("member"));
-            Files.move(dataDir.resolve("keyspaces"), aside.resolve("keyspaces"), StandardCopyOption.ATOMIC_MOVE);
+            DataParts.move(dataDir.resolve("keyspaces"), aside);
             NioDisk.open(dataDir).forceDirectory("");
             return aside;
         } catch (IOException e) {
@@ -137,10 +137,7 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
                 Files.copy(member, aside.resolve("member"));
             }
             for (var name : DATA) {
-                var data = dataDir.resolve(name);
-                if (Files.exists(data)) {
-                    Files.move(data, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-                }
+                DataParts.move(dataDir.resolve(name), aside);
             }
         } catch (IOException e) {
             throw new StartRefusedException(

@@ -2,13 +2,18 @@ package io.raftkv.server.members;
 
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.transport.CreationGuard;
+import io.raftkv.raft.transport.PeerState;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.MembersAnswer;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks the other founders whether they object to this one: because they belong to another cluster, or because this
@@ -19,7 +24,31 @@ import java.util.function.Consumer;
  */
 public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(FoundersSurvey.class);
+
     private static final int SHORT_WAIT_ROUNDS = 3;
+
+    /**
+     * Applies the {@link CreationGuard}, which also notices members that are not in the flags. Uses the peer port for 2 s.
+     *
+     * @throws StartRefusedException if this server would create a cluster beside one that is running
+     */
+    void requireNoOtherCluster() {
+        refuseIfAnyoneObjects(); // its messages can name the flag that is wrong
+        var otherIds = new HashSet<>(identity.addresses().keySet());
+        otherIds.remove(identity.memberId());
+        var own = otherIds.isEmpty()
+                ? PeerState.creating(
+                        config.peer().advertise().getFirst().toString(), identity.clusterId(), identity.memberId())
+                : PeerState.EMPTY;
+        var refusal = new CreationGuard(
+                        identity.clusterId(), otherIds, null, config.cluster().abandoned())
+                .check(peers.runningServers(config.peer().listen(), own, others), LOG::warn);
+        if (refusal.isPresent()) {
+            throw new StartRefusedException("this start would create a cluster in " + config.dataDir() + ", but "
+                    + refusal.get().message(Bootstrap.ABANDON_FLAG) + ". See kv-server/docs/recovery.md");
+        }
+    }
 
     /**
      * Asks once.
@@ -28,6 +57,9 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
      */
     int refuseIfAnyoneObjects() {
         var answers = peers.survey(others);
+        answers.values()
+                .removeIf(answer -> answer.getClusterId() != identity.clusterId()
+                        && config.cluster().abandoned().contains(answer.getClusterId()));
         answers.forEach((url, answer) -> {
             refuseOtherCluster(url, answer);
             Bootstrap.refuseIfIn(answer, identity);

@@ -223,4 +223,18 @@ public record MemberChanges(
             throw new MemberException(MemberError.NOT_ENOUGH_STARTED);
         }
     }
+
+    /** Transfers the leadership from a node to another voter, at a client's request. */
+    public static CompletableFuture<Void> moveLeader(RaftNode<?> node, long target) {
+        var status = node.status();
+        if (status.leader() != status.self()) {
+            return CompletableFuture.failedFuture(new MemberException(MemberError.NOT_LEADER));
+        }
+        if (!status.configuration().voters().contains(target)) {
+            return CompletableFuture.failedFuture(new MemberException(MemberError.BAD_TRANSFEREE));
+        }
+        return target == status.self()
+                ? CompletableFuture.completedFuture(null)
+                : node.transferLeadership(target).thenAccept(leader -> {});
+    }
 }

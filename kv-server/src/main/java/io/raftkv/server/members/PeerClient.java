@@ -2,13 +2,13 @@ package io.raftkv.server.members;
 
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.raftkv.common.EventLoops;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerConnection;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerState;
+import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.CandidateAnswer;
@@ -23,14 +23,9 @@ import io.raftkv.server.proto.PeerHashAnswer;
 import io.raftkv.server.proto.PeerHashRequest;
 import io.raftkv.server.proto.ReplicasAnswer;
 import io.raftkv.server.proto.ReplicasRequest;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.security.Security;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -160,26 +155,8 @@ public final class PeerClient {
         }
     }
 
-    /**
-     * Whether a server listens at an address of this URL. When a whole cluster starts, no server listens yet, and a
-     * plain socket detects that without a thread and the classes for gRPC.
-     */
     private static boolean listens(Url url) {
-        try {
-            return Arrays.stream(InetAddress.getAllByName(url.host()))
-                    .anyMatch(address -> listens(new InetSocketAddress(address, url.port())));
-        } catch (UnknownHostException nobody) {
-            return false;
-        }
-    }
-
-    private static boolean listens(InetSocketAddress address) {
-        try (var socket = new Socket()) {
-            socket.connect(address, Math.toIntExact(SURVEY_PATIENCE.toMillis()));
-            return true;
-        } catch (IOException nobody) {
-            return false;
-        }
+        return PeerChannels.listens(InetSocketAddress.createUnresolved(url.host(), url.port()));
     }
 
     /**
@@ -286,9 +263,41 @@ public final class PeerClient {
                 confirm ? surveyPatience.plus(CONFIRMATION) : surveyPatience);
     }
 
-    /** Offers a service at a URL, secured like the requests of this client. The caller must shut it down. */
-    Server listen(Url url, BindableService service, EventLoops threads) {
-        return channels.listen(url.resolve("--listen-peer-urls"), service, threads);
+    /** A survey that listens at these URLs, secured like the requests of this client. The caller must close it. */
+    PeerSurvey listen(List<Url> urls, PeerState own, BindableService... services) {
+        var survey = new PeerSurvey(channels, own, PeerSurvey.DEFAULT_WAIT);
+        try {
+            urls.forEach(url -> survey.listen(url.resolve("--listen-peer-urls"), services));
+            return survey;
+        } catch (RuntimeException refused) {
+            survey.close();
+            throw refused;
+        }
+    }
+
+    /**
+     * Runs a {@link PeerSurvey}.
+     *
+     * @param listen where members would connect to this server; empty for a tool
+     * @throws StartRefusedException if the thread is interrupted
+     */
+    public List<PeerState> runningServers(List<Url> listen, PeerState own, Collection<Url> known) {
+        try (var survey = listen(listen, own)) {
+            return survey.run(known.stream().map(Url::toString).toList());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new StartRefusedException("interrupted while waiting for the other members", interrupted);
+        }
+    }
+
+    /** Allows a server that is looking for its place to create the cluster, and returns what it still waits for. */
+    public String init(Url url) throws NoAnswerException {
+        return ask(
+                        url,
+                        PeerDiscoveryGrpc.getInitMethod(),
+                        CandidateRequest.getDefaultInstance(),
+                        SECURED_SURVEY_PATIENCE)
+                .getWaitingFor();
     }
 
     private <Q, A> A ask(Url url, MethodDescriptor<Q, A> method, Q question, Duration patience)

@@ -9,10 +9,12 @@ import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.proto.NewcomerAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,8 +52,7 @@ final class Rebuild {
      * Whether the data belongs to the damaged member, or does not say which member it belongs to. Otherwise the rebuild
      * is already done, and the flag was not removed.
      *
-     * <p>The members of a restored cluster can have the ids of former ones, which a forgotten flag names. So data from a
-     * backup is replaced only if a running cluster has lost the damaged member.
+     * <p>Data from a backup is replaced only if a running cluster has lost the damaged member.
      */
     boolean isDue() {
         MemberFile.@Nullable Content written;
@@ -65,11 +66,13 @@ final class Rebuild {
                 return true;
             }
             LOG.warn(
-                    "ignoring --rebuild-from-peers because the data comes from a backup; remove the flag, or the next"
-                            + " start may rebuild this member member={} dataDir={}",
+                    "ignoring --rebuild-from-peers because the data comes from a backup; remove the flag member={} dataDir={}",
                     written.identity().hexMemberId(),
                     config.dataDir());
             return false;
+        }
+        if (isEmpty() && config.cluster().isAutomatic()) {
+            return isKnownToOthers(); // otherwise the flag is from an earlier repair, or the members are down
         }
         if (written == null || written.identity().memberId() == damaged) {
             return true;
@@ -81,6 +84,19 @@ final class Rebuild {
                 written.identity().hexMemberId(),
                 config.dataDir());
         return false;
+    }
+
+    private boolean isEmpty() {
+        return Stream.of("member", "raft/identity", "keyspaces/raft")
+                .map(config.dataDir()::resolve)
+                .allMatch(Files::notExists);
+    }
+
+    /** Whether the flag is from an earlier repair, and an operator has added this server as another member since. */
+    private boolean wasAddedAgain(NewcomerAnswer answer) {
+        return answer.getOutcome() == NewcomerAnswer.Outcome.OTHER_MEMBER
+                && isEmpty()
+                && answer.getMembersList().stream().noneMatch(member -> member.getId() == damaged);
     }
 
     /** Whether another member runs, and knows that the damaged one has been running. */
@@ -102,7 +118,9 @@ final class Rebuild {
         var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged).givingUp(replicas());
         var answer = newcomer.ask((url, request) -> {
             requireSameBootstrap(url);
-            return peers.replace(url, request);
+            var replaced = peers.replace(url, request);
+            var joined = wasAddedAgain(replaced) ? peers.join(url, request) : replaced;
+            return joined.getOutcome() == NewcomerAnswer.Outcome.ENLISTED ? joined : replaced;
         });
         return switch (answer.getOutcome()) {
             case ENLISTED -> {

@@ -2,6 +2,8 @@ package io.raftkv.server.recovery;
 
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.transport.CreationGuard;
+import io.raftkv.raft.transport.PeerState;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
@@ -12,10 +14,10 @@ import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.DataParts;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.members.StoredIdentity;
-import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +32,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,11 +73,7 @@ public final class ForcedCluster {
 
     private void prepare(PeerClient peers, Consumer<String> progress) throws BackupException, IOException {
         finishReplacement();
-        if (Files.exists(dataDir.resolve(OfflineRecovery.WORK)) && Files.notExists(dataDir.resolve("member"))) {
-            throw new StartRefusedException(
-                    "data directory " + dataDir + " is incomplete, because 'kvutl recover' is still"
-                            + " writing it or was interrupted: wait for it, or delete the directory and recover again");
-        }
+        DataParts.requireComplete(dataDir);
         if (!config.cluster().isForced()) {
             if (Files.exists(marker)) {
                 Files.delete(marker);
@@ -99,47 +96,61 @@ public final class ForcedCluster {
                     "ignoring --force-new-cluster, because the restore has already made a new cluster; remove the flag."
                             + " For a cluster of this member alone, use 'kvutl recover' on its directory");
             mark();
-        } else if (!runningMembers(owner, peers::confirmedSurvey).isEmpty()) {
+        } else if (hasRunningMajority(owner, peers)) {
             LOG.warn("ignoring --force-new-cluster, because a majority of the cluster is running; remove the flag");
             mark();
         } else {
-            requireOthersStopped(owner, peers);
-            recover(owner, progress);
+            recover(owner, peers, progress);
             finishReplacement();
         }
     }
 
-    /** In some keyspace, any other member may have acknowledged writes that this one lacks. */
-    private void requireOthersStopped(ClusterIdentity owner, PeerClient peers) throws BackupException, IOException {
-        var running = runningMembers(owner, peers::survey);
-        if (!running.isEmpty()) {
-            throw new BackupException(
-                    "other members are running at " + running + ", and may have writes that this one lacks."
-                            + " If they and this one are a majority, start without the flag. Otherwise stop them, and run"
-                            + " 'kvutl recover' on all data directories; or stop them and repeat this start, which gives their writes up");
+    /** Refuses a directory in which old and new data may be mixed. */
+    static void requireFinished(Path dataDir) throws IOException {
+        if (Files.exists(dataDir.resolve("recovered")) || Files.exists(dataDir.resolve("replacing"))) {
+            throw new IOException("--force-new-cluster was interrupted there; start its server, which finishes that");
         }
     }
 
-    /** The members that answer. Those that have lost their data do not count, even if they have bootstrapped again. */
-    private List<Url> runningMembers(ClusterIdentity owner, Function<Set<Url>, Map<Url, MembersAnswer>> survey)
-            throws IOException {
+    /** Members that have lost their data do not count, even if they have bootstrapped again. */
+    private boolean hasRunningMajority(ClusterIdentity owner, PeerClient peers) throws IOException {
         var nonces = StoredIdentity.nonces(dataDir, owner);
-        var others = PeerUrls.except(owner.memberId(), owner.addresses());
-        config.cluster().members().forEach(member -> others.add(member.peerUrl()));
-        var answers = survey.apply(others);
-        answers.values()
-                .removeIf(answer -> answer.getClusterId() != owner.clusterId()
-                        || answer.getFounding()
-                        || Introductions.conflict(nonces, answer.getNoncesMap()));
-        return List.copyOf(answers.keySet());
+        return !config.cluster().abandoned().contains(owner.clusterId())
+                && peers.confirmedSurvey(otherUrls(owner, owner.addresses())).values().stream()
+                        .anyMatch(answer -> answer.getClusterId() == owner.clusterId()
+                                && !Introductions.conflict(nonces, answer.getNoncesMap()));
     }
 
-    private void recover(ClusterIdentity owner, Consumer<String> progress) throws BackupException, IOException {
+    private Set<Url> otherUrls(ClusterIdentity owner, Map<Long, String> members) {
+        var urls = PeerUrls.except(owner.memberId(), members);
+        config.cluster().members().forEach(member -> urls.add(member.peerUrl()));
+        config.peer().advertise().forEach(urls::remove);
+        return urls;
+    }
+
+    private void checkRunningServers(ClusterIdentity owner, PeerClient peers, CreationGuard.Source source)
+            throws BackupException {
+        var own = PeerState.creating(
+                config.peer().advertise().getFirst().toString(), owner.clusterId(), owner.memberId());
+        var running = peers.runningServers(
+                config.peer().listen(),
+                own,
+                otherUrls(owner, source.configuration().addresses()));
+        var refusal = new CreationGuard(0, Set.of(), source, config.cluster().abandoned())
+                .check(running, line -> LOG.warn("forcing a new cluster: {}", line));
+        if (refusal.isPresent()) {
+            throw new BackupException(
+                    "nothing has changed, because " + refusal.get().message(Bootstrap.ABANDON_FLAG));
+        }
+    }
+
+    private void recover(ClusterIdentity owner, PeerClient peers, Consumer<String> progress)
+            throws BackupException, IOException {
         if (!owner.name().equals(config.name())) {
             throw new BackupException(
                     "the data belongs to " + owner + ", not to " + config.name() + "; check --data-dir and --name");
         }
-        var work = dataDir.resolve(OfflineRecovery.WORK);
+        var work = dataDir.resolve(DataParts.RECOVERING);
         var own = new InitialMember(config.name(), config.peer().advertise().getFirst());
         Consumer<String> told = line -> {
             LOG.info("forcing a new cluster: {}", line);
@@ -158,7 +169,10 @@ public final class ForcedCluster {
         DirectoryTree.delete(work);
         try {
             var result = new OfflineRecovery(
-                            List.of(dataDir), line -> LOG.warn("forcing a new cluster: {}", line), told)
+                            List.of(dataDir),
+                            line -> LOG.warn("forcing a new cluster: {}", line),
+                            told,
+                            source -> checkRunningServers(owner, peers, source))
                     .restoreIn(work, target);
             Bootstrap.markStarted(work.resolve("new"), result.identity());
             StoppedMember.requireStopped(dataDir); // another server may have been started meanwhile
@@ -173,15 +187,15 @@ public final class ForcedCluster {
         if (Files.exists(recovered)) {
             mark();
             var former = Files.createDirectories(recovered.resolve("former"));
-            for (String part : StoppedMember.PARTS) {
-                OfflineRecovery.move(dataDir.resolve(part), former);
+            for (String part : DataParts.ALL) {
+                DataParts.move(dataDir.resolve(part), former);
             }
             rename(recovered, "replacing");
         }
         var replacing = dataDir.resolve("replacing");
         if (Files.exists(replacing)) {
-            for (String part : StoppedMember.PARTS) {
-                OfflineRecovery.move(replacing.resolve("new").resolve(part), dataDir);
+            for (String part : DataParts.ALL) {
+                DataParts.move(replacing.resolve("new").resolve(part), dataDir);
             }
             String former = "before-recovery-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC));
             if (Files.exists(replacing.resolve("former"))) {

@@ -4,18 +4,21 @@ import io.raftkv.client.ctl.BackupCatalog;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
+import io.raftkv.server.backup.restore.NewDirectory;
 import io.raftkv.server.backup.restore.Restore;
+import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.DataParts;
 import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,15 +31,24 @@ import org.jspecify.annotations.Nullable;
  * @param survivors these are never changed
  * @param report receives a line for each keyspace, and for each damaged replica
  * @param progress receives a line now and then
+ * @param check is called when all data has been read
  */
-public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Consumer<String> progress) {
+public record OfflineRecovery(
+        List<Path> survivors, Consumer<String> report, Consumer<String> progress, SourceCheck check) {
 
-    /** The directory in a data directory that has the work in progress. */
-    static final String WORK = "recovering";
+    /** Looks for running members of the cluster that is being recovered. */
+    @FunctionalInterface
+    public interface SourceCheck {
+        /** Throws if the recovery must not be completed. */
+        void accept(CreationGuard.Source source) throws BackupException;
+    }
+
+    private record Recovered(BackupCatalog catalog, CreationGuard.Source source) {}
 
     /** Only reports. Needs temporary space for a copy of the logs. */
     public void dryRun() throws BackupException {
-        recover(Path.of(System.getProperty("java.io.tmpdir")), null);
+        check.accept(
+                recover(Path.of(System.getProperty("java.io.tmpdir")), null).source());
     }
 
     /** Writes a backup into a directory that does not exist or is empty. */
@@ -54,8 +66,9 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
         } catch (IOException e) {
             throw new BackupException(backup + " cannot be read: " + FileTrouble.reason(e), e);
         }
-        if (recover(backup, backup).keyspaces().stream()
-                .allMatch(each -> each.state() == BackupCatalog.State.MISSING)) {
+        Recovered recovered = recover(backup, backup);
+        check.accept(recovered.source());
+        if (recovered.catalog().keyspaces().stream().allMatch(each -> each.state() == BackupCatalog.State.MISSING)) {
             throw new BackupException("no keyspace has a surviving replica with data; restore a backup");
         }
     }
@@ -63,22 +76,15 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
     /** Writes the data directory of a member of the new cluster, as if {@code target} had the survivors as its source. */
     public Restore.Result restoreAs(Restore target) throws BackupException {
         requireApart(target.dataDir());
-        Restore.requireEmpty(target.dataDir());
-        var work = target.dataDir().resolve(WORK);
-        try {
-            try {
-                var result = restoreIn(work, target);
-                for (String part : StoppedMember.PARTS) {
-                    move(work.resolve("new").resolve(part), target.dataDir());
-                }
-                return result;
-            } finally {
-                DirectoryTree.delete(work);
+        return NewDirectory.write(target.dataDir(), () -> {
+            var work = target.dataDir().resolve(DataParts.RECOVERING);
+            var result = restoreIn(work, target);
+            for (String part : DataParts.ALL) {
+                DataParts.move(work.resolve("new").resolve(part), target.dataDir());
             }
-        } catch (IOException e) {
-            throw new BackupException(
-                    "data directory " + target.dataDir() + " cannot be written to: " + FileTrouble.reason(e), e);
-        }
+            DirectoryTree.delete(work);
+            return result;
+        });
     }
 
     /** Writes the directory {@code new} in {@code work}. */
@@ -89,7 +95,8 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
         } catch (StorageException e) {
             throw new BackupException(String.valueOf(e.getMessage()), e);
         }
-        if (recover(work, backup).keyspaces().getFirst().state() == BackupCatalog.State.MISSING) {
+        Recovered recovered = recover(work, backup);
+        if (recovered.catalog().keyspaces().getFirst().state() == BackupCatalog.State.MISSING) {
             throw new BackupException(
                     "the keyspace default has no surviving replica, and it has the users and the list of"
                             + " keyspaces. Restore a backup; 'kvutl recover --save' saves the other keyspaces");
@@ -106,15 +113,8 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
                         progress)
                 .run();
         DirectoryTree.delete(backup);
+        check.accept(recovered.source()); // last, because members may have started meanwhile
         return result;
-    }
-
-    /** Moves a file into a directory, durably, if it exists. */
-    static void move(Path file, Path directory) throws IOException {
-        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-            NioDisk.open(directory).forceDirectory("");
-        }
     }
 
     private void requireApart(Path target) throws BackupException {
@@ -128,18 +128,19 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
         }
     }
 
-    private BackupCatalog recover(Path scratch, @Nullable Path backup) throws BackupException {
+    private Recovered recover(Path scratch, @Nullable Path backup) throws BackupException {
         var members = new ArrayList<StoppedMember>();
         try {
             try {
                 for (Path directory : survivors) {
                     open(directory, scratch, members);
                 }
-                var catalog = new BackupCatalog(new RecoveryFromSurvivors(members, backup, report, progress).all());
+                var recovery = new RecoveryFromSurvivors(members, backup, report, progress);
+                var catalog = new BackupCatalog(recovery.all(), StoreRestore.floorAt(Instant.now()));
                 if (backup != null) {
                     catalog.writeTo(backup);
                 }
-                return catalog;
+                return new Recovered(catalog, recovery.source());
             } finally {
                 for (StoppedMember member : members) {
                     member.close();
@@ -155,6 +156,8 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
         ClusterIdentity owner;
         try {
             StoppedMember.requireStopped(directory);
+            DataParts.requireComplete(directory);
+            ForcedCluster.requireFinished(directory);
             owner = StoredIdentity.of(directory);
         } catch (IOException | StartRefusedException e) {
             throw new BackupException(directory + " cannot be used: " + FileTrouble.reason(e), e);

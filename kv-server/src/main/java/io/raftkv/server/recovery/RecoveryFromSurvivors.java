@@ -2,10 +2,12 @@ package io.raftkv.server.recovery;
 
 import io.raftkv.client.ctl.BackupCatalog;
 import io.raftkv.client.ctl.Escapes;
+import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.catalog.Assignment;
@@ -22,8 +24,11 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -41,6 +46,14 @@ final class RecoveryFromSurvivors {
 
     /** That of the first keyspace, once it is recovered. */
     private Catalog catalog = Catalog.EMPTY;
+
+    /** The best log of the first keyspace ends there, and has these members. Null and empty without a log. */
+    private @Nullable LogPosition lastEntry;
+
+    private Configuration configuration = Configuration.NONE;
+
+    /** The members that could start with their data. */
+    private final Set<Long> undamaged = new HashSet<>();
 
     /** Saves nothing if {@code backup} is null. */
     RecoveryFromSurvivors(
@@ -73,6 +86,21 @@ final class RecoveryFromSurvivors {
             entries.add(recover(group, new BackupCatalog.Entry("group-" + Long.toHexString(group), 1, 0, 0)));
         }
         return entries;
+    }
+
+    /** What {@link #all} has read. With further keyspaces, the log of the first does not show who has newer data. */
+    CreationGuard.Source source() throws IOException {
+        var nonces = new HashMap<Long, Long>();
+        for (StoppedMember member : members) {
+            nonces.putAll(member.nonces());
+        }
+        var owner = members.getFirst().owner();
+        return new CreationGuard.Source(
+                owner.clusterId(),
+                nonces,
+                undamaged,
+                configuration.members().isEmpty() ? Configuration.of(owner.addresses()) : configuration,
+                catalog.isUsed() ? null : lastEntry);
     }
 
     private BackupCatalog.Entry recover(long group, BackupCatalog.Entry entry) throws IOException, BackupException {
@@ -258,6 +286,12 @@ final class RecoveryFromSurvivors {
         }
         if (group == Catalog.FIRST_GROUP) {
             catalog = best.store().catalog();
+            all.stream().filter(each -> each.damage().isEmpty()).forEach(each -> undamaged.add(each.server()));
+            if (log != null) {
+                lastEntry = log.lastEntry();
+                configuration = log.configuration();
+                log.roleWarning().ifPresent(warning -> report.accept(name + ": WARNING: " + warning));
+            }
         }
         if (backup == null) {
             return entry;

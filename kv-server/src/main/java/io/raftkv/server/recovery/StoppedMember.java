@@ -10,6 +10,7 @@ import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.DataParts;
 import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.StoreState;
@@ -45,9 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Damage is reported with the replica that it concerns. Any other failure says nothing about the data, and is thrown.
  */
 public final class StoppedMember implements AutoCloseable {
-    /** The files of a data directory, in the order in which a new one gets them. */
-    static final List<String> PARTS = List.of("member", "keyspaces", "store", "raft");
-
     private static final StoreLimits WITHOUT_CACHES =
             new StoreLimits(StoreLimits.DEFAULTS.recordsPerStep(), 64 << 10, 64 << 10);
 
@@ -73,7 +71,7 @@ public final class StoppedMember implements AutoCloseable {
         var member = new StoppedMember(
                 dataDir, Files.createTempDirectory(scratch, "kvutl-").toRealPath(), owner);
         try {
-            for (String part : PARTS) {
+            for (String part : DataParts.ALL) {
                 copy(dataDir.resolve(part), member.copy.resolve(part));
             }
             member.openKeyspaces();
@@ -101,11 +99,17 @@ public final class StoppedMember implements AutoCloseable {
             // No server has used it.
         }
         requireAccess(dataDir, AccessMode.READ);
+        for (String part : DataParts.ALL) {
+            if (Files.isSymbolicLink(dataDir.resolve(part)) && Files.notExists(dataDir.resolve(part))) {
+                throw new IOException(
+                        "the link " + part + " leads nowhere; mount its disk, or delete the link if that disk is lost");
+            }
+        }
     }
 
     /** Throws {@link AccessDeniedException} for the first file of a server that this user may not use in these ways. */
     public static void requireAccess(Path dataDir, AccessMode... modes) throws IOException {
-        for (String part : PARTS) {
+        for (String part : DataParts.ALL) {
             for (Path file : tree(dataDir.resolve(part))) {
                 // A server replaces or deletes its other files, which needs only the directory.
                 boolean isOnlyRead = part.equals("member") || (isTable(file) && !Files.isDirectory(file));

@@ -4,6 +4,7 @@ import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.MemberStatus;
+import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.config.LogOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +41,7 @@ final class TrainingPeers {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Draftkv.native-dir=" + System.getProperty("raftkv.native-dir", ""),
+                "-D" + PeerSurvey.WAIT_PROPERTY + "=false",
                 "-cp",
                 System.getProperty("java.class.path"),
                 TrainingPeers.class.getName(),

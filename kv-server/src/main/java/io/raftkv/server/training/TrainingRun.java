@@ -1,5 +1,6 @@
 package io.raftkv.server.training;
 
+import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.ServerCommand;
@@ -44,6 +45,7 @@ public record TrainingRun(Path directory, Duration load) {
      */
     public static void main(String[] arguments) throws InterruptedException {
         LogOutput.useServerConfiguration();
+        System.setProperty(PeerSurvey.WAIT_PROPERTY, "false"); // its ports are new
         var rehearsal = new TrainingRun(Path.of(arguments[0]), Duration.ofMillis(Long.parseLong(arguments[1])));
         var hasSucceeded = new AtomicBoolean();
         var thread = Thread.ofPlatform()

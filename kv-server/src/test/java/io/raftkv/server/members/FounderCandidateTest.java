@@ -10,6 +10,7 @@ import io.raftkv.server.proto.CandidateAnswer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,8 @@ class FounderCandidateTest {
     @Test
     void thePortIsFreeAfterClosingEvenOnAnInterruptedThread() {
         for (int round = 0; round < 50; round++) {
-            var candidate = FounderCandidate.listen(peers, List.of(url), CandidateAnswer.getDefaultInstance());
+            var candidate = new FounderCandidate(CandidateAnswer.getDefaultInstance(), Set.of());
+            candidate.listen(peers, List.of(url));
 
             Thread.currentThread().interrupt();
             candidate.close();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.raftkv.common.EventLoops;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerState;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
@@ -61,15 +61,11 @@ class RebuildTest {
         var peers = new PeerClient(new PeerSecurity.Plaintext());
         var peer = new UnknownPeer();
 
-        var threads = EventLoops.forPeers("peer");
-        var server = peers.listen(urls.get(1), peer, threads);
-        try {
+        var listening = peers.listen(List.of(urls.get(1)), PeerState.EMPTY, peer);
+        try (listening) {
             assertThatThrownBy(() -> new Rebuild(config, peers, 0xa1).newIdentity())
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageContaining("too slow");
-        } finally {
-            server.shutdownNow();
-            threads.close();
         }
 
         assertThat(peer.hasReplaced).isFalse();

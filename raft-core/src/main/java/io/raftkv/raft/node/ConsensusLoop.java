@@ -339,7 +339,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         }
         replicate(now);
         members.observe(raft.log().configuration());
-        participation.observe(raft.log().configuration(), raft.log().commitIndex());
+        participation.observe(raft.log());
         status = RaftStatus.of(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
         boolean isRemoved = removals.includesSelf();

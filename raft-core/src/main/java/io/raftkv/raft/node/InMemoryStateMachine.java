@@ -18,11 +18,14 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * A state machine for a state that fits in memory. The embedder defines how a command changes the state, and how to
@@ -64,15 +67,25 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         void load(DataInput in) throws IOException;
     }
 
+    /**
+     * The CRC-32C of what {@link State#save} writes.
+     *
+     * @param index the last command that the state contained
+     */
+    public record Checksum(long index, long value) {}
+
+    private record WantedChecksum(long fromIndex, CompletableFuture<Checksum> result) {}
+
     private final Disk disk;
     private final CheckedFile file;
     private final SnapshotInbox inbox;
 
-    /** Guards {@code state} and {@code appliedIndex}. Never held during I/O. */
+    /** Guards the next three fields. Never held during I/O. */
     private final Object memory = new Object();
 
     private final State<R> state;
     private long appliedIndex;
+    private final List<WantedChecksum> wanted = new ArrayList<>();
 
     /**
      * Guards the files, and is locked before {@code memory}. Without this lock, a state that was saved before a
@@ -127,9 +140,50 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
             for (var command : commands) {
                 answers.add(state.apply(command.payload().duplicate()));
                 appliedIndex = command.index();
+                if (!wanted.isEmpty()) {
+                    answerWantedChecksums();
+                }
             }
         }
         return answers;
+    }
+
+    /**
+     * The checksum of the state as soon as it contains a command from this index on. Servers that are asked in time thus answer for
+     * the same index, even under load. No command is applied while it is computed. Any thread may call it.
+     *
+     * @return may be cancelled; dependent actions must not block
+     */
+    public CompletableFuture<Checksum> checksum(long fromIndex) {
+        var result = new CompletableFuture<Checksum>();
+        synchronized (memory) {
+            wanted.add(new WantedChecksum(fromIndex, result));
+            answerWantedChecksums();
+        }
+        return result;
+    }
+
+    private void answerWantedChecksums() {
+        wanted.removeIf(each -> each.result().isDone());
+        for (WantedChecksum each : List.copyOf(wanted)) {
+            if (each.fromIndex() <= appliedIndex) {
+                var crc = new CRC32C();
+                try (var out = new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), crc))) {
+                    state.save(out);
+                    each.result().complete(new Checksum(appliedIndex, crc.getValue()));
+                } catch (IOException | RuntimeException e) {
+                    each.result().completeExceptionally(e);
+                }
+            }
+        }
+    }
+
+    /** Saves the initial state as if it were the result of the log up to this index. */
+    void persistAs(long index) {
+        synchronized (memory) {
+            appliedIndex = index;
+        }
+        persist();
     }
 
     @Override
@@ -219,6 +273,24 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
             state.load(in);
         } catch (EOFException e) { // the content has passed its checksum
             throw new IOException("the state's load method reads more than its save method has written", e);
+        }
+        // The headers of this library differ only in their last byte. A state that takes one for its own data stops too
+        // early.
+        if (in.available() > 0
+                && content.remaining() >= 2 * Long.BYTES
+                && content.getLong(Long.BYTES) >>> Byte.SIZE == MAGIC >>> Byte.SIZE) {
+            requireKnownHeader(content);
+        }
+    }
+
+    /** A state that has understood the header saves the same bytes again, even if it does not read all of them. */
+    private void requireKnownHeader(ByteBuffer content) throws IOException {
+        int headerEnd = Math.min(content.remaining(), 3 * Long.BYTES + Integer.BYTES);
+        int difference = save().mismatch(content);
+        if (difference >= 0 && difference < headerEnd) {
+            throw new IOException(
+                    "the snapshot has a format that this server does not know; wrap its state in ClientSessions"
+                            + " like the other servers, or upgrade it");
         }
     }
 

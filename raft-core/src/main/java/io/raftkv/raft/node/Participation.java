@@ -3,6 +3,8 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.ConfigurationEntry;
+import io.raftkv.raft.core.Log;
+import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.Participants;
@@ -12,11 +14,13 @@ import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +82,7 @@ final class Participation implements Transport.Introductions {
     private long leader;
 
     private volatile boolean hasBegun;
+    private volatile @Nullable LogPosition lastEntry;
 
     /** The index of the last configuration whose members were compared. This and the next fields belong to the loop. */
     private long observed = -1;
@@ -106,6 +111,7 @@ final class Participation implements Transport.Introductions {
             Consumer<LogWriter.Job> writer,
             Runnable onNews,
             Consumer<Throwable> onFailure) {
+        participants.requireNoMarker();
         this.transport = transport;
         this.self = self;
         this.configuration = configuration;
@@ -165,8 +171,14 @@ final class Participation implements Transport.Introductions {
         beginning.completeExceptionally(reason);
     }
 
+    /** Called by the consensus loop after each turn. */
+    void observe(Log log) {
+        lastEntry = log.last();
+        observe(log.configuration(), log.commitIndex());
+    }
+
     /**
-     * Forgets the servers that have left the cluster. Called by the consensus loop.
+     * Forgets the servers that have left the cluster.
      *
      * @param latest the latest configuration, which only counts if it is committed
      */
@@ -256,21 +268,29 @@ final class Participation implements Transport.Introductions {
         }
     }
 
-    /**
-     * Another nonce for this server's own id proves that it has created the peer's cluster, too, with another disk. As the
-     * only member here, it would acknowledge writes that the other cluster lacks. A server with peers keeps running, because
-     * neither side can tell which is the original.
-     */
+    /** Another nonce for this server's own id proves that it has created the peer's cluster, too, with another disk. */
     @Override
     public void hearConflict(long peer, Map<Long, Long> theirs) {
         Long own = nonces().get(self);
-        boolean isDuplicate = own != null && !own.equals(theirs.getOrDefault(self, own));
-        if (isDuplicate && status.get().configuration().members().size() == 1) {
-            onFailure.accept(StorageException.lostData("server " + Long.toHexString(self)
-                    + " is alone in its cluster, but server " + Long.toHexString(peer)
-                    + " knows it from another bootstrap or recovery, which has a leader. If that one is obsolete, stop its"
-                    + " servers and restart this one. Otherwise keep this directory for the writes that only it has"));
+        if (own != null && !own.equals(theirs.getOrDefault(self, own))) {
+            hearOfDuplicate(peer);
         }
+    }
+
+    /**
+     * As the only voter here, this server would acknowledge writes that the other cluster lacks. One of several voters keeps
+     * running, because neither side can tell which is the original.
+     */
+    @Override
+    public void hearOfDuplicate(long peer) {
+        if (status.get().configuration().voters().equals(List.of(self))) {
+            writer.accept(new LogWriter.Job.NoteParticipants(list -> onFailure.accept(list.markAsDuplicate())));
+        }
+    }
+
+    @Override
+    public Optional<LogPosition> lastEntry() {
+        return Optional.ofNullable(lastEntry);
     }
 
     @Override

@@ -2,13 +2,19 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.MarkerFile;
+import io.raftkv.raft.storage.Participants;
+import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Makes a new cluster from the data that is left of one that has lost its majority for good.
@@ -31,7 +37,7 @@ public final class RecoverCluster {
 
     /**
      * Applies the whole log of the {@linkplain #best best} survivor, and writes the data of the new servers. Start them
-     * with {@code configuration} when this has returned. If it fails, begin again with empty directories. Servers from
+     * with {@code configuration} when this has returned. If it fails, no node starts with these directories; empty them. Servers from
      * two calls refuse each other, even if they have the same ids.
      *
      * @param servers all members of the configuration
@@ -48,17 +54,73 @@ public final class RecoverCluster {
         if (!ids.equals(configuration.members().stream().sorted().toList())) {
             throw new IllegalArgumentException("the new servers " + ids + " are not the members of " + configuration);
         }
-        if (survivors.stream()
-                .anyMatch(one -> survivors.stream()
-                        .anyMatch(other -> Transport.Introductions.conflict(one.nonces(), other.nonces())))) {
-            throw new IllegalArgumentException(
-                    "the survivors come from two bootstraps of the cluster; pass only those with the original data");
-        }
+        requireOneBootstrap(survivors);
         var best = best(survivors);
+        servers.forEach(RecoverCluster::requireEmpty);
+        servers.forEach(server -> MarkerFile.INCOMPLETE.set(server.disk()));
         best.applyAll(index -> {});
         long nonce = new SecureRandom().nextLong();
-        servers.forEach(server -> best.copyTo(server, configuration, nonce));
+        for (NewServer server : servers) {
+            createLog(server, best.copyTo(server, configuration), configuration, nonce);
+        }
+        servers.forEach(server -> MarkerFile.INCOMPLETE.clear(server.disk()));
         return best;
+    }
+
+    /**
+     * Writes the data of the only server of a new cluster, for an {@link InMemoryStateMachine} that begins with this state.
+     *
+     * @param disk an empty directory
+     * @param start the entry that the state stands for, and the configuration with this server
+     * @throws StorageException if the disk fails
+     */
+    public static void fromState(
+            InMemoryStateMachine.State<?> state, Disk disk, Identity identity, SnapshotMetadata start) {
+        var machine = new InMemoryStateMachine<>(disk, state);
+        var server = new NewServer(disk, identity, machine);
+        requireEmpty(server);
+        MarkerFile.INCOMPLETE.set(disk);
+        machine.persistAs(start.lastIncluded().index());
+        createLog(server, start, start.configuration(), new SecureRandom().nextLong());
+        MarkerFile.INCOMPLETE.clear(disk);
+    }
+
+    private static void requireEmpty(NewServer server) {
+        if (server.stateMachine().appliedIndex() != 0) {
+            throw new IllegalArgumentException("the state machine of the new " + server.identity() + " is not empty");
+        }
+        if (Identity.of(server.disk()).isPresent()) {
+            throw new StorageException(
+                    "data directory " + server.disk().describe() + " has been used; choose an empty one");
+        }
+    }
+
+    /** A server with data draws no nonces at its first start, so it gets them here. */
+    private static void createLog(NewServer server, SnapshotMetadata start, Configuration configuration, long nonce) {
+        RaftStorage.bootstrap(server.disk(), server.identity(), start);
+        var nonces = new TreeMap<>(Map.of(Participants.INITIAL_VOTERS, nonce));
+        configuration.members().forEach(member -> nonces.put(member, nonce));
+        try (var created = RaftStorage.open(server.disk(), server.identity(), Survivor.WITHOUT_PREALLOCATION)) {
+            created.participants().addNonces(nonces);
+        }
+    }
+
+    /**
+     * Checks that the logs of the survivors can be compared.
+     *
+     * @return the {@linkplain Transport.Introductions#nonces nonces} that they know
+     * @throws IllegalArgumentException if they come from two bootstraps of the cluster
+     */
+    public static Map<Long, Long> requireOneBootstrap(List<Survivor> survivors) {
+        var nonces = new TreeMap<Long, Long>();
+        for (Survivor survivor : survivors) {
+            if (Transport.Introductions.conflict(nonces, survivor.nonces())) {
+                throw new IllegalArgumentException(
+                        "the survivors come from two bootstraps of the cluster; pass only those with the original data");
+            }
+            nonces.putAll(survivor.nonces());
+        }
+        return nonces;
     }
 
     /**

@@ -8,22 +8,21 @@ import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.Participants;
+import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** The data of a stopped server whose cluster has lost its majority; see {@link RecoverCluster}. For use by one thread. */
 public final class Survivor implements AutoCloseable {
     private static final long BATCH_BYTES = 4 << 20;
-    private static final StorageOptions WITHOUT_PREALLOCATION =
-            new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
+    static final StorageOptions WITHOUT_PREALLOCATION = new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
 
+    private final Identity identity;
     private final RaftStorage storage;
     private final StateMachine<?> stateMachine;
     private final PersistentState state;
@@ -34,7 +33,8 @@ public final class Survivor implements AutoCloseable {
     /** The last command that has been applied. */
     private long appliedIndex;
 
-    private Survivor(RaftStorage storage, StateMachine<?> stateMachine, long stored) {
+    private Survivor(Identity identity, RaftStorage storage, StateMachine<?> stateMachine, long stored) {
+        this.identity = identity;
         this.storage = storage;
         this.stateMachine = stateMachine;
         this.state = storage.recovered(stored);
@@ -53,9 +53,10 @@ public final class Survivor implements AutoCloseable {
      * @throws StorageException if the data is damaged, in use, or belongs to another server
      */
     public static Survivor open(Disk disk, Identity identity, StateMachine<?> stateMachine) {
+        MarkerFile.INCOMPLETE.requireAbsent(disk);
         var storage = RaftStorage.open(disk, identity, WITHOUT_PREALLOCATION);
         try {
-            return new Survivor(storage, stateMachine, stateMachine.appliedIndex());
+            return new Survivor(identity, storage, stateMachine, stateMachine.appliedIndex());
         } catch (RuntimeException | Error e) {
             storage.close();
             throw e;
@@ -77,7 +78,7 @@ public final class Survivor implements AutoCloseable {
             if (contains(start)) {
                 applyUpTo(start.index(), index -> {}); // a snapshot has only committed entries
                 if (position <= its.lastLogIndex() && positionAt(its, position).equals(positionAt(position))) {
-                    return Optional.of(new Survivor(other, stateMachine, position));
+                    return Optional.of(new Survivor(identity, other, stateMachine, position));
                 }
             }
         } catch (RuntimeException | Error e) {
@@ -115,6 +116,23 @@ public final class Survivor implements AutoCloseable {
         return state.configurations().isEmpty()
                 ? state.snapshot().configuration()
                 : state.configurations().getLast().configuration();
+    }
+
+    /** A sentence for the report of a recovery, if this server had no vote according to its own log. */
+    public Optional<String> roleWarning() {
+        Configuration last = configuration();
+        long id = identity.serverId();
+        if (last.members().isEmpty() || last.isVoter(id)) {
+            return Optional.empty();
+        }
+        return Optional.of("server " + Long.toHexString(id)
+                + (last.contains(id) ? " was a learner" : " had been removed, or had not joined yet")
+                + ", so writes were acknowledged without it, and it may be far behind");
+    }
+
+    /** Whose data this is. */
+    public Identity identity() {
+        return identity;
     }
 
     Map<Long, Long> nonces() {
@@ -170,11 +188,8 @@ public final class Survivor implements AutoCloseable {
         return positionAt(appliedIndex);
     }
 
-    /** Gives the state to a new server, and lets its log begin after that. */
-    void copyTo(RecoverCluster.NewServer server, Configuration configuration, long nonce) {
-        if (server.stateMachine().appliedIndex() != 0) {
-            throw new IllegalArgumentException("the state machine of the new " + server.identity() + " is not empty");
-        }
+    /** Gives the state to a new server, and returns where its log must begin. */
+    SnapshotMetadata copyTo(RecoverCluster.NewServer server, Configuration configuration) {
         var start = SnapshotMetadata.NONE;
         if (appliedIndex > 0) {
             try (var snapshot = stateMachine.snapshot()) {
@@ -183,13 +198,7 @@ public final class Survivor implements AutoCloseable {
             }
             server.stateMachine().install(appliedIndex);
         }
-        RaftStorage.bootstrap(server.disk(), server.identity(), start);
-        // Servers with data draw no nonces at their first start.
-        var nonces = new TreeMap<>(Map.of(Participants.INITIAL_VOTERS, nonce));
-        configuration.members().forEach(member -> nonces.put(member, nonce));
-        try (var created = RaftStorage.open(server.disk(), server.identity(), WITHOUT_PREALLOCATION)) {
-            created.participants().addNonces(nonces);
-        }
+        return start;
     }
 
     private static void transfer(Snapshot snapshot, StateMachine<?> target) {

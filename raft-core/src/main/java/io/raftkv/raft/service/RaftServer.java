@@ -1,75 +1,80 @@
 package io.raftkv.raft.service;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftkv.common.Payloads;
 import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.core.MembershipChange;
-import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
+import io.raftkv.raft.node.LeaderTransfer;
 import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.node.Survivor;
-import io.raftkv.raft.node.SystemEnvironment;
 import io.raftkv.raft.session.ClientSessions;
-import io.raftkv.raft.session.Retries;
 import io.raftkv.raft.session.Session;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Addresses;
-import io.raftkv.raft.transport.GrpcTransport;
 import io.raftkv.raft.transport.GrpcTransportConfig;
 import io.raftkv.raft.transport.ListenException;
 import io.raftkv.raft.transport.PeerSecurity;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One server of a replicated service: a {@link RaftNode} on a real disk and network, whose commands count exactly once.
  *
  * <pre>{@code
- * var server = RaftServer.builder(CLUSTER, 1, "10.0.0.1:2380", Path.of("data"))
- *         .bootstrap("10.0.0.1:2380", "10.0.0.2:2380", "10.0.0.3:2380")
- *         .start(new Counter());
+ * var builder = RaftServer.builder(CLUSTER, 1, "10.0.0.1:2380", Path.of("data"))
+ *         .serveClients()
+ *         .join("10.0.0.1:2380", "10.0.0.2:2380", "10.0.0.3:2380");
+ * builder.init(new Counter()); // once, for one of the servers
+ * var server = builder.start(new Counter()); // at every start of every server
  * }</pre>
  *
  * <p>Any thread may call any method. Virtual threads complete the futures, so dependent actions may block.
  */
 public final class RaftServer implements AutoCloseable {
-    private static final long GROUP = 1;
-
+    private final long clusterId;
     private final RaftNode<ByteBuffer> node;
     private final ClientSessions state;
     private final Session session;
+    private final StateComparison comparison;
+    private final LeaderTransfer leaderTransfer;
 
-    private RaftServer(RaftNode<ByteBuffer> node, ClientSessions state) {
-        this.node = node;
+    private RaftServer(ServerAssembly assembly, ClientSessions state) {
+        var config = assembly.nodeConfig();
+        Disk disk = assembly.openDisk();
+        var machine = new InMemoryStateMachine<>(disk, state);
+        var service = new ClientService(config.clusterId());
+        this.clusterId = config.clusterId();
         this.state = state;
+        this.comparison = new StateComparison(
+                assembly.identity, assembly.network(List.of()).security(), machine, assembly.registry);
+        this.node = assembly.startNode(config, disk, machine, service, List.of(comparison));
         this.session = new Session(node);
+        this.leaderTransfer =
+                new LeaderTransfer(node, System::nanoTime, config.raft().electionTimeout());
+        if (assembly.comparisonInterval.isPositive()) {
+            comparison.repeat(node, assembly.comparisonInterval);
+        }
+        service.serve(node, this);
     }
 
     /**
@@ -82,7 +87,7 @@ public final class RaftServer implements AutoCloseable {
      * @throws IllegalArgumentException if the address is invalid
      */
     public static Builder builder(long clusterId, long id, String address, Path directory) {
-        return new Builder(new Identity(clusterId, id), address, directory);
+        return new Builder(new ServerAssembly(new Identity(clusterId, id), address, directory));
     }
 
     /** Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. */
@@ -101,33 +106,42 @@ public final class RaftServer implements AutoCloseable {
         return node;
     }
 
-    /** Closes the node. It stays a member, and may be started again. */
+    /**
+     * Saves the state with every command that was acknowledged before this call, for {@link Builder#initFromBackup}. Any member can,
+     * while a majority runs. Commands wait while the state is copied in memory.
+     *
+     * @param file is replaced atomically, and is durable when the future completes
+     * @return fails like {@link #query}, or with a {@link StorageException}
+     */
+    public CompletableFuture<Void> backup(Path file) {
+        return node.query(() -> Backup.of(clusterId, node.term(), state))
+                .thenAcceptAsync(backup -> backup.writeTo(file), Thread::startVirtualThread);
+    }
+
+    /**
+     * Compares what the members' states save after the same command, so equal states must save equal bytes. A difference is logged as
+     * an error, and counted in the meter {@code raft.state.differences}; no server stops. Blocks for some seconds.
+     */
+    public StateChecksums compareStates() throws InterruptedException {
+        return comparison.compare(node.status().configuration());
+    }
+
+    /**
+     * Closes the node. It stays a member, and may be started again. A leader first transfers its leadership, for at most an election
+     * timeout or 2 s.
+     */
     @Override
     public void close() {
+        leaderTransfer.beforeShutdown().join();
         node.close();
     }
 
-    /** The settings of a server. Call {@link #bootstrap} or {@link #join}, and then {@link #start}. For one thread. */
+    /** The settings of a server. Call {@link #join} or {@link #bootstrap}, and then {@link #start}. For one thread. */
     public static final class Builder {
-        private final Identity identity;
-        private final String address;
-        private final Path directory;
-        private final List<RaftListener> listeners = new ArrayList<>();
-        private InetSocketAddress listenAddress;
-        private Configuration members = Configuration.NONE;
-        private List<String> contacts = List.of();
-        private PeerSecurity security = new PeerSecurity.Plaintext();
-        private boolean servesClients;
-        private @Nullable MeterRegistry registry;
-        private UnaryOperator<RaftConfig> raft = UnaryOperator.identity();
-        private UnaryOperator<RaftNodeConfig> node = UnaryOperator.identity();
-        private UnaryOperator<GrpcTransportConfig> transport = UnaryOperator.identity();
+        private final ServerAssembly assembly;
 
-        private Builder(Identity identity, String address, Path directory) {
-            this.identity = identity;
-            this.address = address;
-            this.directory = directory;
-            this.listenAddress = Addresses.parse(address).getFirst();
+        private Builder(ServerAssembly assembly) {
+            this.assembly = assembly;
         }
 
         /** Like {@link #bootstrap(Map)}, for servers with the ids 1, 2, 3 and so on. */
@@ -141,35 +155,36 @@ public final class RaftServer implements AutoCloseable {
 
         /**
          * Forms a new cluster with these servers, each of which must be given the same list. A server that has data uses
-         * the members in its log. One without data that is alone in the list first listens for 2 s, and refuses to start if
-         * a member of its cluster connects.
+         * the members in its log. One without data first looks for running servers, as {@link #init} does. If a majority of
+         * the list loses its disks while the others are down, it forms a second cluster, so prefer {@code init} and {@link #join}.
          *
          * @param addresses by id, including this server
          * @throws IllegalArgumentException if an address is invalid, or this server is not in the list with its address
          */
         public Builder bootstrap(Map<Long, String> addresses) {
             addresses.values().forEach(Addresses::parse);
-            if (!address.equals(addresses.get(identity.serverId()))) {
-                throw new IllegalArgumentException(
-                        "server " + identity.serverId() + " at " + address + " is not one of " + addresses
-                                + "; a list gives the ids 1, 2, 3 in its order, and a later server uses join");
+            if (!assembly.address.equals(addresses.get(assembly.identity.serverId()))) {
+                throw new IllegalArgumentException("server " + assembly.identity.serverId() + " at " + assembly.address
+                        + " is not one of " + addresses
+                        + "; a list gives the ids 1, 2, 3 in its order, and a later server uses join");
             }
-            members = Configuration.of(new TreeMap<>(addresses));
-            contacts = List.of();
+            assembly.members = Configuration.of(new TreeMap<>(addresses));
+            assembly.contacts = List.of();
             return this;
         }
 
         /**
          * Joins a running cluster whose servers {@linkplain #serveClients serve clients}. The start then blocks until this
          * server has been added; it gets its vote when it has caught up (D 4.2.1). A server that has data asks nobody.
+         * This never creates a cluster, so it is right for every start of every server.
          *
-         * @param addresses of some members; one that runs is enough
+         * @param addresses of some members, which may include this server; one that runs is enough
          * @throws IllegalArgumentException if an address is invalid
          */
         public Builder join(String... addresses) {
             Stream.of(addresses).forEach(Addresses::parse);
-            contacts = List.of(addresses);
-            members = Configuration.NONE;
+            assembly.contacts = List.of(addresses);
+            assembly.members = Configuration.NONE;
             return this;
         }
 
@@ -178,49 +193,66 @@ public final class RaftServer implements AutoCloseable {
          * change the members, so use {@link #security} unless the network is private.
          */
         public Builder serveClients() {
-            servesClients = true;
+            assembly.servesClients = true;
             return this;
         }
 
         /** Secures the connections of servers and clients. There is no TLS by default. */
         public Builder security(PeerSecurity newSecurity) {
-            security = newSecurity;
+            assembly.security = newSecurity;
             return this;
         }
 
         /** Listens there instead of at the server's address, for example on all interfaces of a container. */
         public Builder listenOn(InetSocketAddress newListenAddress) {
-            listenAddress = newListenAddress;
+            assembly.listenAddress = newListenAddress;
             return this;
         }
 
         /** Adds a listener when the node has started. */
         public Builder listener(RaftListener listener) {
-            listeners.add(listener);
+            assembly.listeners.add(listener);
             return this;
         }
 
         /** Registers the meters of the node and its transport. There are none by default. */
         public Builder meters(MeterRegistry newRegistry) {
-            registry = newRegistry;
+            assembly.registry = newRegistry;
             return this;
         }
 
         /** Changes the default settings of the algorithm, such as its timers. */
         public Builder configureRaft(UnaryOperator<RaftConfig> change) {
-            raft = change;
+            assembly.raft = change;
             return this;
         }
 
         /** Changes the default settings of the node, such as the interval of snapshots. */
         public Builder configureNode(UnaryOperator<RaftNodeConfig> change) {
-            node = change;
+            assembly.node = change;
             return this;
         }
 
         /** Changes the default settings of the transport, such as its largest message. */
         public Builder configureTransport(UnaryOperator<GrpcTransportConfig> change) {
-            transport = change;
+            assembly.transport = change;
+            return this;
+        }
+
+        /**
+         * How often the leader {@linkplain RaftServer#compareStates compares the states}; once a minute by default. Each time, commands
+         * wait as long as it takes to save the state.
+         *
+         * @param interval zero for never
+         */
+        public Builder compareStatesEvery(Duration interval) {
+            assembly.comparisonInterval = interval;
+            return this;
+        }
+
+        /** Allows a new cluster although members of the cluster with this id are running. Writes that only they have are lost. */
+        public Builder abandonCluster(long formerClusterId) {
+            assembly.abandoned.add(formerClusterId);
             return this;
         }
 
@@ -228,17 +260,13 @@ public final class RaftServer implements AutoCloseable {
          * Starts the server, with sessions and with its state in memory.
          *
          * @param state that of a server that has never run; a saved state is loaded into it
-         * @throws StorageException if the directory is damaged, in use, or belongs to another server
+         * @throws StorageException if the directory is damaged, incomplete, in use, or belongs to another server
          * @throws ListenException if the server cannot listen on its address
          * @throws IllegalStateException if it could not join
          */
         public RaftServer start(State<ByteBuffer> state) {
-            Objects.requireNonNull(state, "state");
-            var service = new ClientService(identity.clusterId());
-            ClientSessions sessions = withSessions(state);
-            var server = new RaftServer(open(disk -> new InMemoryStateMachine<>(disk, sessions), service), sessions);
-            service.serve(server.node, server);
-            joinIfNew(server.node);
+            var server = new RaftServer(assembly, withSessions(state));
+            assembly.joinIfNew(server.node);
             return server;
         }
 
@@ -247,151 +275,66 @@ public final class RaftServer implements AutoCloseable {
          * can send no commands and no questions.
          */
         public <R> RaftNode<R> startNode(Function<Disk, StateMachine<R>> stateMachine) {
-            var service = new ClientService(identity.clusterId());
-            RaftNode<R> started = open(stateMachine, service);
+            var config = assembly.nodeConfig();
+            Disk disk = assembly.openDisk();
+            var service = new ClientService(config.clusterId());
+            RaftNode<R> started = assembly.startNode(config, disk, stateMachine.apply(disk), service, List.of());
             service.serve(started, null);
-            joinIfNew(started);
+            assembly.joinIfNew(started);
             return started;
         }
 
         /**
-         * Starts the only server of a new cluster, with the data that is left of one that has lost its majority for good;
-         * see {@link RecoverCluster} for what is kept. Further servers then {@link #join} it. If this server's directory has
-         * data already, it only starts.
+         * Creates a cluster whose only member is this server. Call it once, for one server, and then {@link #start} all servers with
+         * {@link #join}. It first asks the addresses given to {@code join}, and listens for members that know this server, for twice
+         * the transport's {@code maxBackoff} (2 s).
          *
-         * @param states makes a state that has never run
-         * @param survivors the directories of stopped servers of the old cluster, which had another id. Never start those
-         *     servers again
-         * @throws IllegalArgumentException if a survivor has no data, or its cluster is the new one or not that of the others
+         * @param state the initial one
+         * @throws StorageException if the directory has data, or servers with data are running; see {@link #abandonCluster}
+         * @throws ListenException if the server cannot listen on its address
          */
-        public RaftServer recover(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
-            bootstrap(Map.of(identity.serverId(), address));
-            var disk = NioDisk.open(directory);
-            if (Identity.of(disk).isEmpty()) {
-                var opened = new ArrayList<Survivor>();
-                try {
-                    Identity first = null;
-                    for (Path survivor : survivors) {
-                        Identity owner = ownerOf(survivor, first);
-                        first = first == null ? owner : first;
-                        var old = NioDisk.open(survivor);
-                        opened.add(
-                                Survivor.open(old, owner, new InMemoryStateMachine<>(old, withSessions(states.get()))));
-                    }
-                    var server = new RecoverCluster.NewServer(
-                            disk, identity, new InMemoryStateMachine<>(disk, withSessions(states.get())));
-                    checkNewServer();
-                    RecoverCluster.run(opened, members, List.of(server));
-                } finally {
-                    opened.forEach(Survivor::close);
-                }
-            }
-            return start(states.get());
+        public void init(State<ByteBuffer> state) {
+            assembly.creation().init(withSessions(state));
         }
 
-        private Identity ownerOf(Path survivor, @Nullable Identity other) {
-            Identity owner = Optional.of(survivor)
-                    .filter(Files::isDirectory)
-                    .flatMap(existing -> Identity.of(NioDisk.open(existing)))
-                    .orElseThrow(
-                            () -> new IllegalArgumentException(survivor + " is not the data directory of a server"));
-            if (owner.clusterId() == identity.clusterId()) {
-                throw new IllegalArgumentException(survivor + " belongs to " + owner
-                        + "; give the new cluster another id, so that the lost servers cannot rejoin");
+        /**
+         * Like {@link #init}, with the data of a {@linkplain RaftServer#backup backup}.
+         *
+         * @param state one that has never run; the backup is loaded into it
+         * @throws IllegalArgumentException if the new cluster has the id of the one that was saved
+         */
+        public void initFromBackup(State<ByteBuffer> state, Path backup) {
+            assembly.creation().restore(withSessions(state), backup);
+        }
+
+        /**
+         * Like {@link #init}, with the data that is left of a cluster that has lost its majority for good; see {@link RecoverCluster}
+         * for what is kept. Running members of that cluster prevent it if they have newer data, or are a majority with the survivors.
+         *
+         * @param states makes a state that has never run
+         * @param survivors the directories of stopped servers. Never start those servers again
+         * @return a report, which is also logged
+         * @throws IllegalArgumentException if a survivor has no data, or its cluster is the new one or not that of the others
+         */
+        public List<String> initFromSurvivors(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
+            return assembly.creation().recover(() -> withSessions(states.get()), List.of(survivors));
+        }
+
+        /**
+         * Calls {@link #initFromSurvivors} if the directory is empty, and then starts the server. If it loses its disk while the
+         * other members are down, the same call creates a second cluster, so prefer the separate steps.
+         */
+        public RaftServer recover(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
+            if (Identity.of(NioDisk.open(assembly.directory)).isEmpty()) {
+                initFromSurvivors(states, survivors);
             }
-            if (other != null && other.clusterId() != owner.clusterId()) {
-                throw new IllegalArgumentException(
-                        survivor + " belongs to " + owner + ", and another survivor to " + other);
-            }
-            return owner;
+            return bootstrap(Map.of(assembly.identity.serverId(), assembly.address))
+                    .start(states.get());
         }
 
         private static ClientSessions withSessions(State<ByteBuffer> state) {
+            Objects.requireNonNull(state, "state");
             return state instanceof ClientSessions sessions ? sessions : new ClientSessions(state);
-        }
-
-        private <R> RaftNode<R> open(Function<Disk, StateMachine<R>> stateMachine, ClientService service) {
-            if (members.equals(Configuration.NONE) && contacts.isEmpty()) {
-                throw new IllegalStateException("the server knows no cluster; call bootstrap or join first");
-            }
-            long id = identity.serverId();
-            var config = node.apply(RaftNodeConfig.of(identity.clusterId(), raft.apply(RaftConfig.of(id, members))));
-            var meters = registry == null ? new CompositeMeterRegistry() : registry; // an empty one records nothing
-            var disk = NioDisk.open(directory);
-            if (Identity.of(disk).isEmpty()) {
-                checkNewServer();
-            }
-            var environment = new SystemEnvironment("raft-" + id, disk, new GrpcTransport(network(service), meters));
-            RaftNode<R> started = RaftNode.start(config, environment, stateMachine.apply(disk), meters);
-            started.completeOn(Thread::startVirtualThread);
-            listeners.forEach(started::addListener);
-            return started;
-        }
-
-        private GrpcTransportConfig network(ClientService service) {
-            var listen = listenAddress.isUnresolved()
-                    ? new InetSocketAddress(listenAddress.getHostString(), listenAddress.getPort())
-                    : listenAddress;
-            long id = identity.serverId();
-            return transport.apply(GrpcTransportConfig.of(identity.clusterId(), GROUP, id, List.of(listen), Map.of())
-                    .withSecurity(security)
-                    .withServices(servesClients ? List.of(service.limited()) : List.of()));
-        }
-
-        /** Once the node has started, the directory belongs to these ids and members, even if they are wrong. */
-        private void checkNewServer() {
-            if (!contacts.isEmpty()) {
-                askCluster(client -> client.status().thenApply(status -> isMember(status.configuration())));
-            } else if (members.members().size() == 1) {
-                ExistingCluster.requireNone(network(new ClientService(identity.clusterId())));
-            } else if (Set.copyOf(members.addresses().values()).size()
-                    < members.addresses().size()) {
-                throw new IllegalArgumentException(
-                        "two servers have the same address in " + members.addresses() + "; give each its own");
-            }
-        }
-
-        private void joinIfNew(RaftNode<?> started) {
-            if (contacts.isEmpty() || !started.status().configuration().equals(Configuration.NONE)) {
-                return;
-            }
-            try {
-                // The look at the members makes it safe to repeat a change whose outcome is unknown.
-                askCluster(client -> new Retries(
-                                Session.Clock.SYSTEM, Session.DEFAULT_TIMEOUT, Retries.AfterUnknown.REPEAT)
-                        .run(() -> client.members().thenCompose(known -> add(known, client))));
-            } catch (RuntimeException e) {
-                started.close();
-                throw e;
-            }
-        }
-
-        private CompletableFuture<Configuration> add(Configuration known, RaftClient client) {
-            return isMember(known)
-                    ? CompletableFuture.completedFuture(known)
-                    : client.changeMembers(MembershipChange.of(new Step.Join(identity.serverId(), address)));
-        }
-
-        private void askCluster(Function<RaftClient, CompletableFuture<?>> request) {
-            try (var client = new RaftClient(identity.clusterId(), contacts, security, Session.DEFAULT_TIMEOUT)) {
-                request.apply(client).join();
-            } catch (CompletionException e) {
-                Throwable cause = RaftNode.causeOf(e);
-                throw new IllegalStateException(
-                        "server " + identity.serverId() + " could not join through " + contacts + ": "
-                                + cause.getMessage(),
-                        cause);
-            }
-        }
-
-        /** @throws IllegalArgumentException if another server has this one's id */
-        private boolean isMember(Configuration known) {
-            long id = identity.serverId();
-            if (known.contains(id) && !address.equals(known.addresses().get(id))) {
-                throw new IllegalArgumentException("the member at "
-                        + known.addresses().get(id) + " has this id; choose one that the cluster has never used");
-            }
-            return known.contains(id);
         }
     }
 }

@@ -196,6 +196,10 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
         InputStream rest = streamOf(in);
         byte[] first = rest.readNBytes(Long.BYTES);
         if (!SessionFormat.hasMagic(ByteBuffer.wrap(first))) {
+            if (first.length == Long.BYTES
+                    && ByteBuffer.wrap(first).getLong() >>> Byte.SIZE == SessionFormat.MAGIC >>> Byte.SIZE) {
+                throw new IOException("the snapshot has a format that this server does not know; upgrade it");
+            }
             state.load(new DataInputStream(new SequenceInputStream(new ByteArrayInputStream(first), rest)));
             return;
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class SessionFormat {
-    /** Also begins a saved state with sessions. Another format needs another value. */
+    /** Also begins a saved state with sessions. Another format needs another last byte. */
     static final long MAGIC = 0x7261_6674_6b76_2d73L; // "raftkv-s"
 
     private static final int HEADER_BYTES = Long.BYTES + 1;

@@ -1,8 +1,11 @@
 package io.raftkv.raft.storage;
 
 import io.raftkv.common.Internal;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,19 @@ public final class CheckedFile {
             var block = ByteBuffer.allocate(Math.toIntExact(file.size()));
             file.read(block, 0);
             return CheckedBlock.content(block.flip(), format, where());
+        }
+    }
+
+    /** Like {@link #read}, for a file outside a data directory, which need not be writable. */
+    public static @Nullable ByteBuffer readOnly(Path file, long magic) throws IOException {
+        try (var in = new BufferedInputStream(Files.newInputStream(file))) {
+            in.mark(Long.BYTES);
+            if (!ByteBuffer.wrap(in.readNBytes(Long.BYTES))
+                    .equals(ByteBuffer.allocate(Long.BYTES).putLong(0, magic))) {
+                return null; // before a large file of another kind fills the memory
+            }
+            in.reset();
+            return CheckedBlock.content(ByteBuffer.wrap(in.readAllBytes()), new FileFormat(magic, 1), "file " + file);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The servers that have taken part in the cluster, as far as this one knows, and whether this one has. The cluster may
@@ -30,12 +31,14 @@ public final class Participants {
     /** Far more than the members of any bootstrap. It limits what a peer can make this server store. */
     private static final int MAX_NONCES = 256;
 
+    private final Disk disk;
     private final CheckedFile file;
     private final Identity identity;
     private volatile Set<Long> ids;
     private volatile Map<Long, Long> nonces;
 
-    private Participants(CheckedFile file, Identity identity, Set<Long> ids, Map<Long, Long> nonces) {
+    private Participants(Disk disk, CheckedFile file, Identity identity, Set<Long> ids, Map<Long, Long> nonces) {
+        this.disk = disk;
         this.file = file;
         this.identity = identity;
         this.ids = ids;
@@ -65,7 +68,7 @@ public final class Participants {
         if (hasData) {
             ids.add(identity.serverId());
         }
-        return new Participants(file, identity, Set.copyOf(ids), Map.copyOf(nonces));
+        return new Participants(disk, file, identity, Set.copyOf(ids), Map.copyOf(nonces));
     }
 
     /**
@@ -105,6 +108,17 @@ public final class Participants {
             }
         });
         return all;
+    }
+
+    /** Throws {@link StorageException} if a {@link MarkerFile} forbids this server to take part. */
+    public void requireNoMarker() {
+        Stream.of(MarkerFile.values()).forEach(marker -> marker.requireAbsent(disk));
+    }
+
+    /** Sets {@link MarkerFile#DUPLICATE}, and returns the reason with which this server must stop. */
+    public StorageException markAsDuplicate() {
+        MarkerFile.DUPLICATE.set(disk);
+        return MarkerFile.DUPLICATE.refusal(disk.describe());
     }
 
     /** Whether {@code server} has taken part in the cluster. */

@@ -10,7 +10,6 @@ import io.raftkv.common.EventLoops;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.snapshot.SnapshotPart;
-import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -215,9 +214,7 @@ public final class GrpcTransport implements SharedTransport {
 
     private void listen(InetSocketAddress address, IncomingStreams incoming) {
         var services = new ArrayList<ServerServiceDefinition>();
-        services.add(ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
-                .addMethod(SendMethod.RECEIVER, incoming)
-                .build());
+        services.add(PeerSurvey.service(incoming, caller -> PeerState.of(config, context.currentIntroductions())));
         config.services().forEach(service -> services.add(service.bindService()));
         var server = PeerChannels.newServer(
                 context.http2(),

@@ -91,7 +91,9 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
         if (Transport.Introductions.conflict(
                 introductions().nonces(), first.getHello().getNoncesMap())) {
             refuse(stream, handshake.otherBootstrap(), remote);
-            if (first.getHello().getHasLeader()) {
+            if (first.getHello().getHasLeader() && first.getHello().getRemembersReceiver()) {
+                introductions().hearOfDuplicate(peer);
+            } else if (first.getHello().getHasLeader()) {
                 introductions().hearConflict(peer, first.getHello().getNoncesMap());
             }
             return null;

@@ -2,9 +2,7 @@ package io.raftkv.raft.transport;
 
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
@@ -21,10 +19,13 @@ import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.tls.HandshakeFailure;
-import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -38,6 +39,8 @@ public final class PeerChannels {
 
     /** gRPC's default. */
     static final int MAX_MESSAGE_BYTES = 4 << 20;
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     private final @Nullable TlsContexts tls;
 
@@ -132,21 +135,42 @@ public final class PeerChannels {
 
     /** The same, on threads that the caller must close. The port is free as soon as they are closed. */
     public Server listen(InetSocketAddress address, BindableService service, EventLoops threads) {
-        var noTransport = ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
-                .addMethod(SendMethod.RECEIVER, (call, headers) -> {
-                    call.close(
-                            Status.UNAVAILABLE.withDescription("the server there is not a member yet"), new Metadata());
-                    return new ServerCall.Listener<>() {};
-                })
-                .build();
+        return listen(
+                address,
+                List.of(service.bindService(), PeerSurvey.serviceWithoutNode(PeerState.EMPTY, caller -> {})),
+                threads);
+    }
+
+    Server listen(InetSocketAddress address, List<ServerServiceDefinition> services, EventLoops threads) {
         var http2 = Http2.chosen();
-        var services = List.of(service.bindService(), noTransport);
         var settings = TransportContext.connectionSettings(MAX_MESSAGE_BYTES);
         var server = newServer(http2, address, threads, settings, tls, services, (remote, reason) -> {});
         try {
             return server.start();
         } catch (IOException e) {
             throw new ListenException(address, e);
+        }
+    }
+
+    /**
+     * Whether anything accepts a connection at an address of this host within a second. When a whole cluster starts, no server
+     * listens yet, and a plain socket detects that without a thread and the classes for gRPC.
+     */
+    public static boolean listens(InetSocketAddress server) {
+        try {
+            return Arrays.stream(InetAddress.getAllByName(server.getHostString()))
+                    .anyMatch(address -> accepts(new InetSocketAddress(address, server.getPort())));
+        } catch (UnknownHostException nobody) {
+            return false;
+        }
+    }
+
+    private static boolean accepts(InetSocketAddress address) {
+        try (var socket = new Socket()) {
+            socket.connect(address, CONNECT_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException nobody) {
+            return false;
         }
     }
 

@@ -241,7 +241,13 @@ final class PeerLink {
                 .setIsNew(own.isNew())
                 .setHasLeader(own.hasLeader())
                 .putAllNonces(own.nonces())
+                .setRemembersReceiver(own.remembers(peer))
                 .setReachedAt(attemptAddress);
+        own.lastEntry()
+                .ifPresent(last -> hello.getHelloBuilder()
+                        .getLastEntryBuilder()
+                        .setIndex(last.index())
+                        .setTerm(last.term()));
         attempt.start(hello.build());
     }
 

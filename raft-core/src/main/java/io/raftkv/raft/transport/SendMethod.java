@@ -10,7 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The one method of the protocol, as described for each end of a stream. */
+/** The method that carries messages, as described for each end of a stream. */
 final class SendMethod {
 
     /** The protocol version of this class; see {@code Hello.protocol_version}. */

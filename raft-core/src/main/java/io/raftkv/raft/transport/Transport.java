@@ -1,8 +1,10 @@
 package io.raftkv.raft.transport;
 
+import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Sends messages between servers, as reliably as a network: messages may be lost without notice. There are two
@@ -83,6 +85,14 @@ public interface Transport extends AutoCloseable {
 
         /** A peer that {@linkplain #hasLeader has a leader} was refused, because its {@link #nonces} conflict. */
         default void hearConflict(long peer, Map<Long, Long> nonces) {}
+
+        /** Such a peer also {@linkplain #remembers remembers} a server with this one's id. */
+        default void hearOfDuplicate(long peer) {}
+
+        /** The end of this server's log, if it is known. */
+        default Optional<LogPosition> lastEntry() {
+            return Optional.empty();
+        }
 
         /** Whether a member has two different {@link #nonces}, which proves that there were two bootstraps under the same ids. */
         static boolean conflict(Map<Long, Long> some, Map<Long, Long> others) {

@@ -12,6 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.node.InMemoryStateMachine;
@@ -36,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -311,9 +314,8 @@ class RaftServerTest {
         servers.get(1L).close();
         Files.move(directory.resolve("8-1"), directory.resolve("lost"));
 
-        var listensLong =
-                builder(8, 1).configureTransport(network -> network.withBackoff(network.minBackoff(), PATIENCE));
-        assertThatThrownBy(() -> create.apply(listensLong)).hasMessageContaining("its cluster exists");
+        assertThatThrownBy(() -> builder(8, 1).join(address(2)).init(new Sum()))
+                .hasMessageContainingAll("cluster 8 exists", address(2));
 
         servers.get(2L).close();
         servers.get(3L).close();
@@ -327,6 +329,90 @@ class RaftServerTest {
         await().until(failure::isDone);
         assertThatThrownBy(servers.get(1L).node().read()::join).hasMessageContaining("another bootstrap or recovery");
         assertThat(servers.get(2L).node().failure().toCompletableFuture()).isNotDone();
+        assertThatThrownBy(() -> create.apply(builder(8, 1))).hasMessageContaining("delete the file DUPLICATE");
+    }
+
+    @Test
+    void backupOfARunningServerBecomesANewClusterOnce() throws IOException {
+        security = TestAuthority.create(directory, "authority").issue("all", "ip:127.0.0.1");
+        var first = builder(CLUSTER, 1).join(address(1));
+        assertThatThrownBy(() -> first.start(new Sum())).hasMessageContaining("call init first");
+        first.init(new Sum());
+        servers.put(1L, first.start(new Sum()));
+        var unused = servers.get(1L).propose(bytes(5)).join();
+        Path backup = directory.resolve("backup");
+        servers.get(1L).backup(backup).join();
+        byte[] saved = Files.readAllBytes(backup);
+        Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(saved, saved.length - 1));
+        var restored = builder(8, 2).join(address(1), address(2));
+
+        assertThatThrownBy(() -> restored.initFromBackup(new Sum(), cut)).hasMessageContaining("is damaged");
+        assertThatThrownBy(() -> builder(CLUSTER, 2).initFromBackup(new Sum(), backup))
+                .hasMessageContaining("another id");
+        assertThatThrownBy(() -> restored.initFromBackup(new Sum(), backup))
+                .hasMessageContainingAll(address(1), "abandonCluster(0x7L)");
+        restored.abandonCluster(CLUSTER).initFromBackup(new Sum(), backup);
+        assertThatThrownBy(() -> restored.initFromBackup(new Sum(), backup)).hasMessageContaining("created only once");
+
+        servers.put(2L, restored.start(new Sum()));
+        assertThat(servers.get(2L).propose(bytes(1)).join()).isEqualTo(bytes(6));
+    }
+
+    @Test
+    void reportOfARecoverySaysThatItsSourceWasALearner() {
+        startAlone();
+        var unused = client(CLUSTER, 1)
+                .changeMembers(MembershipChange.of(new Step.AddLearner(2, address(2))))
+                .join();
+        servers.put(2L, builder(CLUSTER, 2).join(address(1)).start(new Sum()));
+        var unusedSum = servers.get(2L).propose(bytes(5)).join();
+        servers.values().forEach(RaftServer::close);
+
+        assertThat(builder(8, 2).initFromSurvivors(Sum::new, directory.resolve("7-2")))
+                .anyMatch(line -> line.contains("was a learner"));
+    }
+
+    @Test
+    void leaderTransfersItsLeadershipWhenItIsClosed() {
+        startAlone();
+        var second = builder(CLUSTER, 2)
+                .join(address(1))
+                .configureRaft(raft -> raft.withTimers(Duration.ofMinutes(30), Duration.ofMillis(50)));
+        servers.put(2L, second.start(new Sum()));
+        await().until(
+                        () -> servers.get(2L).node().status().configuration(),
+                        members -> members.isVoter(2) && !members.isJoint());
+
+        // Server 2 never starts an election by itself. A busy machine can make a transfer time out.
+        await().until(() -> {
+            var unused = servers.get(1L).propose(bytes(1)).join();
+            servers.get(1L).close();
+            startAlone();
+            return servers.get(2L).node().status().leader() == 2;
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void leaderReportsAMemberWhoseStateDiffers() {
+        var meters = new SimpleMeterRegistry();
+        UnaryOperator<RaftServer.Builder> comparing =
+                each -> each.meters(meters).compareStatesEvery(Duration.ofMillis(1));
+        servers.put(
+                1L, comparing.apply(builder(CLUSTER, 1)).bootstrap(address(1)).start(new Sum()));
+        var diverging = new Sum();
+        servers.put(2L, comparing.apply(builder(CLUSTER, 2)).join(address(1)).start(diverging));
+        var unused = servers.get(2L).propose(bytes(5)).join();
+        StateChecksums before = await().until(
+                        servers.get(2L)::compareStates,
+                        result -> result.notCompared().isEmpty());
+        assertThat(before.checksums()).hasSize(2);
+        assertThat(meters.counter("raft.state.differences").count()).isZero();
+
+        var unusedSum =
+                servers.get(2L).node().query(() -> diverging.apply(bytes(1))).join();
+
+        await().until(() -> meters.counter("raft.state.differences").count() > 0);
     }
 
     @Test

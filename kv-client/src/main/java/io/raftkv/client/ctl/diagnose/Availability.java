@@ -38,16 +38,31 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
 
     private static final int USUAL_LEADER_CHANGES_PER_HOUR = 3;
 
+    /** A recovery raises the revision to the microseconds since 1970, which are more than this. No cluster gets there by writing. */
+    private static final long RAISED_REVISION = 1_000_000_000_000_000L;
+
     void check() {
         if (facts.servers().isEmpty()) {
             nobodyAnswers();
+            return;
+        }
+        var successor = facts.strangers().stream()
+                .filter(stranger -> facts.members().stream()
+                        .anyMatch(member -> ClusterFacts.advertises(member, stranger.endpoint())))
+                .filter(stranger -> facts.servers().stream().allMatch(server -> wasRecoveredLater(stranger, server)))
+                .findFirst();
+        if (successor.isPresent()) {
+            replacedBy(successor.get()); // any other advice would repair the obsolete cluster
             return;
         }
         var missing = facts.members().stream()
                 .filter(member -> facts.servers().stream().noneMatch(server -> server.id() == member.id()))
                 .toList();
         checkLeader(missing);
-        missing.forEach(this::down);
+        missing.stream()
+                .filter(member -> facts.strangers().stream()
+                        .noneMatch(stranger -> ClusterFacts.isAt(member, stranger.endpoint())))
+                .forEach(this::down);
         facts.strangers().forEach(this::stranger);
         for (var silence : facts.silent()) {
             if (missing.stream().noneMatch(member -> ClusterFacts.advertises(member, silence.endpoint()))) {
@@ -233,7 +248,30 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                 .allMatch(server -> server.metrics().all("etcd_server_version").isEmpty());
     }
 
+    private static boolean wasRecoveredLater(ServerFacts one, ServerFacts other) {
+        return one.status().header().revision()
+                > Math.max(RAISED_REVISION, other.status().header().revision());
+    }
+
+    private void replacedBy(ServerFacts recovered) {
+        report(
+                Problem.OTHER_CLUSTER,
+                "the server at " + recovered.endpoint() + " was recovered or restored as cluster " + cluster(recovered)
+                        + ", but members of the former cluster "
+                        + cluster(facts.servers().getFirst()) + " are running: " + facts.names(facts.servers()),
+                "keep that server and its data. Stop the former members, move their data directories away, and let them join it. If"
+                        + " clients have written to them since, first save that with 'kvctl snapshot save'");
+    }
+
     private void stranger(ServerFacts server) {
+        if (wasRecoveredLater(facts.servers().getFirst(), server)) {
+            report(
+                    Problem.OTHER_CLUSTER,
+                    "the server at " + server.endpoint() + " belongs to another cluster: " + cluster(server) + ", not "
+                            + cluster(facts.servers().getFirst()) + ", which was recovered or restored later",
+                    "keep clients away from it. If it is a former member, stop it, move its data directory away, and let it join again");
+            return;
+        }
         var place = facts.members().stream()
                 .filter(member -> ClusterFacts.isAt(member, server.endpoint()))
                 .findFirst();

@@ -145,10 +145,23 @@ class DiagnosisTest {
     }
 
     @Test
-    void aServerOfAnotherClusterComesBeforeTheMemberThatItReplaces() {
+    void aServerOfAnotherClusterIsReportedInPlaceOfTheMemberAtItsAddress() {
         c.cluster = 2;
 
-        assertThat(problems()).containsExactly(Problem.OTHER_CLUSTER, Problem.MEMBER_DOWN);
+        assertThat(problems()).containsExactly(Problem.OTHER_CLUSTER);
+    }
+
+    @Test
+    void formerMembersThatReturnAreToBeStoppedAndTheRecoveredOneIsKept() {
+        c.cluster = 2;
+        c.revision = 1_800_000_000_000_000L;
+
+        assertThat(findings())
+                .singleElement()
+                .extracting(Finding::remedy)
+                .asString()
+                .contains("keep that server", "Stop the former members")
+                .doesNotContain("rebuild");
     }
 
     @Test
@@ -482,6 +495,7 @@ class DiagnosisTest {
         private String failure = "refused";
         private long cluster = 1;
         private long leader = 0xa;
+        private long revision = 10;
         private long applied = 100;
         private int hoursUp = 1;
         private List<String> errors = List.of();
@@ -500,7 +514,7 @@ class DiagnosisTest {
         }
 
         Header header() {
-            return new Header(cluster, id, 10, 2);
+            return new Header(cluster, id, revision, 2);
         }
 
         Member member() {

@@ -7,6 +7,7 @@ import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.diagnose.DiagnoseFilesCommand;
 import io.raftkv.server.kubernetes.StatefulSetCommand;
+import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.observe.Version;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Spec;
 /** The {@code kvutl} command line, which works on files like {@code etcdutl}, and has what a pod needs besides the server. */
 @Command(
         name = "kvutl",
-        description = "Works on the files of servers that are not running, and shrinks a cluster in Kubernetes.",
+        description =
+                "Creates a cluster, works on the files of servers that are not running, and shrinks a cluster in Kubernetes.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         scope = ScopeType.INHERIT,
@@ -40,6 +42,7 @@ public final class Kvutl implements Runnable {
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
         LogOutput.useServerConfiguration();
+        PeerClient.prepareProcess();
         System.exit(StandardOutput.checked("kvutl", System.out, run(arguments, System.out, System.err)));
     }
 
@@ -52,6 +55,7 @@ public final class Kvutl implements Runnable {
             return CommandLine.ExitCode.USAGE;
         }
         return new CommandLine(new Kvutl())
+                .addSubcommand(new InitCommand(out))
                 .addSubcommand(new SnapshotFileCommand(out))
                 .addSubcommand(new RecoverCommand(out))
                 .addSubcommand(new DiagnoseFilesCommand(out))

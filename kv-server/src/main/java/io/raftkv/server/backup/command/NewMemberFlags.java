@@ -1,24 +1,31 @@
 package io.raftkv.server.backup.command;
 
+import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
 import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.config.InitialMember;
+import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.mvcc.Revision;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** The flags that describe the member whose data directory {@code snapshot restore} or {@code recover} writes. */
 final class NewMemberFlags {
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
+
+    @Mixin
+    private ConfigFileFlag server = new ConfigFileFlag();
 
     @Option(
             names = "--name",
@@ -46,8 +53,7 @@ final class NewMemberFlags {
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
             defaultValue = "etcd-cluster",
-            description =
-                    "Distinguishes clusters with the same members. Choose a new one if you restore a backup again, or the members of the earlier attempt could join this one. Default: ${DEFAULT-VALUE}")
+            description = "Distinguishes clusters with the same members. Default: ${DEFAULT-VALUE}")
     private String token = "";
 
     @Option(
@@ -69,7 +75,7 @@ final class NewMemberFlags {
             names = "--raise-revision",
             description =
                     "Raise the revision above all that clients may have seen, also after"
-                            + " earlier restores, and compact up to it. For one member, recover does so unless you give --bump-revision.")
+                            + " earlier restores, and compact up to it. After a recovery, that is the default unless you give --bump-revision.")
     private boolean raisesRevision;
 
     @Option(
@@ -92,7 +98,8 @@ final class NewMemberFlags {
      *
      * @param command is blamed for invalid flags, and receives the progress
      */
-    Restore restoreOf(Path source, Restore.DigestPolicy digestPolicy, CommandLine command) {
+    Restore restoreOf(Path source, Restore.DigestPolicy digestPolicy, CommandLine command) throws BackupException {
+        server.config().ifPresent(config -> takeDefaults(config, command.getParseResult()));
         if (addedRevisions > Revision.MAX_MAIN) {
             throw new ParameterException(command, "--bump-revision must be at most " + Revision.MAX_MAIN);
         }
@@ -106,11 +113,25 @@ final class NewMemberFlags {
             throw new StartRefusedException("--initial-cluster does not contain " + own
                     + ", which are --name and --initial-advertise-peer-urls of this member");
         }
-        var store = store(members.size() == 1, command);
+        var store = store(source, members.size() == 1, command);
         return new Restore(source, digestPolicy, store, own, members, token, directory(), command.getErr()::println);
     }
 
-    private StoreRestore store(boolean isOnlyMember, CommandLine command) {
+    ConfigFileFlag server() {
+        return server;
+    }
+
+    private void takeDefaults(ServerConfig config, CommandLine.ParseResult given) {
+        name = given.matchedOptionValue("--name", config.name());
+        dataDir = given.matchedOptionValue("--data-dir", config.dataDir());
+        peerUrl = given.matchedOptionValue(
+                "--initial-advertise-peer-urls",
+                config.peer().advertise().getFirst().toString());
+        token = given.matchedOptionValue(
+                "--initial-cluster-token", config.cluster().token());
+    }
+
+    private StoreRestore store(Path source, boolean isOnlyMember, CommandLine command) throws BackupException {
         boolean hasBump = command.getParseResult().hasMatchedOption("--bump-revision");
         var now = Instant.now();
         if (raisesRevision && hasBump) {
@@ -131,11 +152,22 @@ final class NewMemberFlags {
                     "--restore-time needs --raise-revision, and must be within a day before now, which is "
                             + now.truncatedTo(ChronoUnit.SECONDS));
         }
-        boolean isDefault = command.getCommand() instanceof RecoverCommand && isOnlyMember && !hasBump;
         var auth = withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT;
-        return raisesRevision || isDefault
-                ? StoreRestore.aboveAllRevisions(auth, time == null ? now : time)
-                : new StoreRestore(auth, addedRevisions);
+        boolean recovers = command.getCommand() instanceof RecoverCommand;
+        long savedFloor = !recovers && Files.isDirectory(source)
+                ? Restore.catalogOf(source).revisionFloor()
+                : 0;
+        if (hasBump || !(raisesRevision || recovers || savedFloor > 0)) {
+            return new StoreRestore(auth, addedRevisions);
+        }
+        if (time != null || isOnlyMember) {
+            return StoreRestore.aboveAllRevisions(auth, time == null ? now : time);
+        }
+        // Several members must arrive at the same revision, so none may read its clock.
+        command.getErr()
+                .println(
+                        "raising the revision; if this is not the first recovery or restore of this data, repeat it with --raise-revision");
+        return StoreRestore.raising(auth, savedFloor);
     }
 
     Path directory() {
@@ -148,5 +180,8 @@ final class NewMemberFlags {
         first.left().forEach(left -> out.println("not restored: " + left));
         restored.notes().forEach(out::println);
         out.printf("start this member with --name=%s --data-dir=%s and its URLs%n", name, directory());
+        if (server.config().isPresent() && initialCluster == null) {
+            out.println("it is the only member; the other servers join it with empty data directories");
+        }
     }
 }

@@ -1,12 +1,19 @@
 package io.raftkv.server.backup.command;
 
+import io.raftkv.raft.transport.CreationGuard;
+import io.raftkv.raft.transport.PeerState;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
+import io.raftkv.server.config.InitialCluster;
+import io.raftkv.server.members.Bootstrap;
+import io.raftkv.server.members.PeerClient;
+import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.recovery.OfflineRecovery;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,6 +56,16 @@ final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private NewMemberFlags member = new NewMemberFlags();
 
+    @Mixin
+    private PeerTlsFlags tls = new PeerTlsFlags();
+
+    @Option(
+            names = "--abandon-cluster",
+            paramLabel = "ID",
+            description =
+                    "Recover although members of this cluster are running, and give up the writes that only they have.")
+    private @Nullable String abandoned;
+
     RecoverCommand(PrintStream out) {
         this.out = out;
     }
@@ -57,13 +74,19 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws BackupException {
         if (backup != null
                 && spec.commandLine().getParseResult().matchedOptions().stream()
-                        .anyMatch(option -> !List.of("--save", "--dry-run").contains(option.longestName()))) {
+                        .anyMatch(option -> !option.longestName()
+                                .matches("--(save|dry-run|config-file|abandon-cluster|peer-.*)"))) {
             throw new ParameterException(
                     spec.commandLine(),
                     "with --save, give the flags for the new members to 'snapshot restore' instead");
         }
+        PeerClient peers = tls.client(member.server());
+        Set<Long> givenUp = InitialCluster.parseAbandoned(abandoned);
         var recovery = new OfflineRecovery(
-                directories, out::println, spec.commandLine().getErr()::println);
+                directories,
+                out::println,
+                spec.commandLine().getErr()::println,
+                source -> checkRunningMembers(source, peers, givenUp));
         if (isDryRun) {
             recovery.dryRun();
             out.println("This was a dry run; nothing was written");
@@ -75,5 +98,22 @@ final class RecoverCommand implements Callable<Integer> {
             member.report(recovery.restoreAs(target), out);
         }
         return 0;
+    }
+
+    /** Servers of other clusters may be the new members. Each of those looks for other clusters at its first start. */
+    private void checkRunningMembers(CreationGuard.Source source, PeerClient peers, Set<Long> givenUp)
+            throws BackupException {
+        var running = peers.runningServers(
+                List.of(),
+                PeerState.EMPTY,
+                PeerUrls.except(0, source.configuration().addresses()));
+        var refusal = new CreationGuard(0, Set.of(), source, givenUp)
+                .check(running.stream().filter(source::mayInclude).toList(), line -> out.println("WARNING: " + line));
+        if (refusal.isPresent() && !isDryRun && backup == null) {
+            throw new BackupException(
+                    "nothing was written, because " + refusal.get().message(Bootstrap.ABANDON_FLAG));
+        }
+        refusal.ifPresent(
+                found -> out.println("WARNING: do not make a new cluster from this, because " + found.reason()));
     }
 }

@@ -7,19 +7,16 @@ import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
-import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.InitialMember;
-import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.store.OrderedStore;
-import io.raftkv.server.store.rocksdb.DirectoryTree;
 import io.raftkv.server.store.rocksdb.RocksStore;
 import io.raftkv.server.store.rocksdb.SharedRocks;
 import java.io.IOException;
@@ -31,13 +28,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes the data directory of one member of a new cluster that begins with the data of a snapshot, or with all keyspaces
  * of a backup. All members need the same one: each derives the same cluster id and the same places of the replicas from it.
- *
- * <p>The log of the first keyspace is written last. The server refuses a directory without it.
  *
  * @param source a snapshot, or the directory of a backup
  * @param digestPolicy what the digests of the files are needed for
@@ -45,7 +39,7 @@ import java.util.stream.Stream;
  * @param own the member whose directory is written
  * @param members all members of the new cluster
  * @param token distinguishes clusters with the same members
- * @param dataDir the directory, which must not exist or be empty
+ * @param dataDir the directory, which must be missing, empty or incomplete
  * @param progress receives a line before each keyspace besides the first
  */
 public record Restore(
@@ -80,7 +74,10 @@ public record Restore(
      * @throws BackupException if the source or the directory cannot be used
      */
     public Result run() throws BackupException {
-        requireEmpty(dataDir);
+        return NewDirectory.write(dataDir, this::writeParts);
+    }
+
+    private Result writeParts() throws BackupException, IOException {
         if (!Files.isDirectory(source)) {
             return write(source, List.of(), digest(source));
         }
@@ -132,21 +129,6 @@ public record Restore(
         }
     }
 
-    /** Refuses a directory that has any content. */
-    public static void requireEmpty(Path directory) throws BackupException {
-        if (Files.notExists(directory)) {
-            return;
-        }
-        try (var files = Files.list(directory)) {
-            if (files.findAny().isPresent()) {
-                throw new BackupException("data directory " + directory + " is not empty: choose another --data-dir, or"
-                        + " move the old data away");
-            }
-        } catch (IOException e) {
-            throw new BackupException("data directory " + directory + " cannot be read: " + FileTrouble.reason(e), e);
-        }
-    }
-
     private String digest(Path snapshot) throws BackupException {
         try (var file = BackupFile.open(snapshot)) {
             boolean isChecked = digestPolicy == DigestPolicy.REQUIRED;
@@ -158,34 +140,22 @@ public record Restore(
         }
     }
 
-    private Result write(Path first, List<BackupCatalog.Entry> listed, String data) throws BackupException {
+    private Result write(Path first, List<BackupCatalog.Entry> listed, String data)
+            throws BackupException, IOException {
         var identity = ClusterIdentity.restored(
                 own, members, token, data + "+" + (store.addedRevisions() + store.revisionFloor()));
         var catalog = place(listed, identity);
-        boolean isComplete = false;
-        try {
-            Bootstrap.restore(dataDir, identity);
-            StoreRestore.Result result;
-            try (var rocks = RocksStore.open(dataDir.resolve("store"))) {
-                result = fill(rocks, first, store, catalog);
-            }
-            writeReplicas(listed, catalog, identity);
-            RaftStorage.bootstrap(
-                    NioDisk.open(dataDir.resolve("raft")),
-                    new Identity(identity.clusterId(), identity.memberId()),
-                    StoreRestore.logStart(identity.firstConfiguration()));
-            isComplete = true;
-            return new Result(identity, result, notes(listed, catalog));
-        } catch (StorageException | StartRefusedException e) {
-            throw new BackupException(String.valueOf(e.getMessage()), e);
-        } catch (IOException e) {
-            throw new BackupException(
-                    "data directory " + dataDir + " cannot be written to: " + FileTrouble.reason(e), e);
-        } finally {
-            if (!isComplete) {
-                deleteIncomplete();
-            }
+        Bootstrap.restore(dataDir, identity);
+        StoreRestore.Result result;
+        try (var rocks = RocksStore.open(dataDir.resolve("store"))) {
+            result = fill(rocks, first, store, catalog);
         }
+        writeReplicas(listed, catalog, identity);
+        RaftStorage.bootstrap(
+                NioDisk.open(dataDir.resolve("raft")),
+                new Identity(identity.clusterId(), identity.memberId()),
+                StoreRestore.logStart(identity.firstConfiguration()));
+        return new Result(identity, result, notes(listed, catalog));
     }
 
     /** Deals the replicas out to the members in turn. The controller later adds missing ones, and separates failure domains. */
@@ -267,18 +237,5 @@ public record Restore(
             }
         }
         return notes;
-    }
-
-    private void deleteIncomplete() throws BackupException {
-        try (var files = Files.exists(dataDir) ? Files.list(dataDir) : Stream.<Path>empty()) {
-            for (var file : files.toList()) {
-                DirectoryTree.delete(file);
-            }
-        } catch (IOException e) {
-            throw new BackupException(
-                    "restoring failed, and the incomplete data in " + dataDir + " cannot be deleted: "
-                            + FileTrouble.reason(e),
-                    e);
-        }
     }
 }

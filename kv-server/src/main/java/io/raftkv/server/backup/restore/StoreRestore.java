@@ -75,7 +75,17 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
      * reads it exactly.
      */
     public static StoreRestore aboveAllRevisions(AuthPolicy authPolicy, Instant now) {
-        return new StoreRestore(authPolicy, FALLBACK_BUMP, ChronoUnit.MICROS.between(Instant.EPOCH, now));
+        return raising(authPolicy, floorAt(now));
+    }
+
+    /** The floor of {@link #aboveAllRevisions}. */
+    public static long floorAt(Instant now) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, now);
+    }
+
+    /** Raises the revision to a floor, or by a billion if it has reached that. */
+    public static StoreRestore raising(AuthPolicy authPolicy, long revisionFloor) {
+        return new StoreRestore(authPolicy, FALLBACK_BUMP, revisionFloor);
     }
 
     /** Where the log of a restored store begins. */

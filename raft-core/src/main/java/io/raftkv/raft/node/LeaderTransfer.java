@@ -1,8 +1,7 @@
-package io.raftkv.server.members;
+package io.raftkv.raft.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.PeerProgress;
-import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.node.RaftStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,11 +14,12 @@ import org.slf4j.LoggerFactory;
  * Transfers the leadership to another voter before this server stops. The cluster then does not have to wait for an
  * election timeout, and open requests still get a response.
  */
+@Internal
 public record LeaderTransfer(RaftNode<?> node, LongSupplier clock, Duration electionTimeout) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfer.class);
 
-    private static final Duration MAX_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
     /**
      * How many entries a voter may lack to be considered as the next leader. A leader under load has about that many in
@@ -36,37 +36,23 @@ public record LeaderTransfer(RaftNode<?> node, LongSupplier clock, Duration elec
         if (!isPossible()) {
             return CompletableFuture.completedFuture(null);
         }
-        long patienceMillis = Math.min(electionTimeout.toMillis(), MAX_PATIENCE.toMillis());
+        long timeoutMillis = Math.min(electionTimeout.toMillis(), MAX_WAIT.toMillis());
         return node.transferLeadership(0)
                 .thenAccept(leader ->
                         LOG.info("transferred leadership before shutdown leader={}", Long.toHexString(leader)))
-                .orTimeout(patienceMillis, TimeUnit.MILLISECONDS)
+                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     // A timeout is expected if the whole cluster is stopped at the same time.
                     var reason = failure instanceof TimeoutException
-                            ? "no voter took over within " + patienceMillis + " ms"
+                            ? "no voter took over within " + timeoutMillis + " ms"
                             : RaftNode.causeOf(failure).getMessage();
                     LOG.info("leadership not transferred before shutdown reason=\"{}\"", reason);
                     return null;
                 });
     }
 
-    /** Transfers the leadership from a node to another voter, at a client's request. */
-    public static CompletableFuture<Void> moveLeader(RaftNode<?> node, long target) {
-        var status = node.status();
-        if (status.leader() != status.self()) {
-            return CompletableFuture.failedFuture(new MemberException(MemberError.NOT_LEADER));
-        }
-        if (!status.configuration().voters().contains(target)) {
-            return CompletableFuture.failedFuture(new MemberException(MemberError.BAD_TRANSFEREE));
-        }
-        return target == status.self()
-                ? CompletableFuture.completedFuture(null)
-                : node.transferLeadership(target).thenAccept(leader -> {});
-    }
-
     /** Starts a transfer if this server leads and another voter can take over. Does not block. */
-    void begin() {
+    public void begin() {
         if (isPossible()) {
             var unused = node.transferLeadership(0);
         }

@@ -1,0 +1,146 @@
+package io.raftkv.server.members;
+
+import io.raftkv.raft.storage.MarkerFile;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.server.config.StartRefusedException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Checks, moves and deletes the parts of a data directory. An operator may have put any directory in it on another disk, with a
+ * symbolic link or a mount. Such a directory stays where it is, and only its content changes.
+ */
+public final class DataParts {
+    /** The parts, in the order in which a new directory gets them. */
+    public static final List<String> ALL = List.of("member", "keyspaces", "store", "raft");
+
+    /** The directory with the work of a recovery in progress. */
+    public static final String RECOVERING = "recovering";
+
+    private static final String OF_FILE_SYSTEM = "lost+found";
+
+    /** What a server leaves that has waited without data. */
+    private static final Set<String> NOT_DATA = Set.of("claim", "claim.next", "forced");
+
+    private DataParts() {}
+
+    /** Whether no restore or recovery is writing this directory, or was interrupted. Earlier releases wrote no marker. */
+    public static boolean isComplete(Path dataDir) {
+        return !Files.exists(dataDir.resolve(MarkerFile.INCOMPLETE.name()))
+                && !(Files.exists(dataDir.resolve(RECOVERING)) && Files.notExists(dataDir.resolve("member")));
+    }
+
+    /** Throws {@link StartRefusedException} unless the directory {@link #isComplete}. */
+    public static void requireComplete(Path dataDir) {
+        if (!isComplete(dataDir)) {
+            throw new StartRefusedException(String.valueOf(
+                    MarkerFile.INCOMPLETE.refusal(dataDir.toString()).getMessage()));
+        }
+    }
+
+    /** Whether a data directory has nothing that a restore could harm. */
+    public static boolean isEmpty(Path dataDir) throws IOException {
+        for (Path entry : entries(dataDir)) {
+            if (!NOT_DATA.contains(nameOf(entry)) && !(ALL.contains(nameOf(entry)) && hasNoFile(entry))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasNoFile(Path top) throws IOException {
+        for (Path entry : entries(top)) {
+            if (!hasNoFile(entry)) {
+                return false;
+            }
+        }
+        return Files.isDirectory(top);
+    }
+
+    /** Moves a part, if it exists, into a directory. Durable on return. After an interruption, the same call finishes it. */
+    public static void move(Path part, Path directory) throws IOException {
+        if (Files.notExists(part)) {
+            return;
+        }
+        Path target = directory.resolve(nameOf(part));
+        if (containsOtherDisk(part) || Files.isDirectory(target) || !rename(part, target)) {
+            moveContent(part, target);
+        }
+        NioDisk.open(directory).forceDirectory("");
+    }
+
+    private static boolean rename(Path from, Path to) throws IOException {
+        try {
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+            return true;
+        } catch (AtomicMoveNotSupportedException otherDisk) {
+            return false;
+        }
+    }
+
+    private static void moveContent(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            NioDisk.open(to);
+            for (Path entry : entries(from)) {
+                move(entry, to);
+            }
+            NioDisk.open(from).forceDirectory("");
+        } else {
+            Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
+            try (var copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
+                copy.force(true);
+            }
+            NioDisk.open(to.resolveSibling(".")).forceDirectory("");
+        }
+        delete(from);
+    }
+
+    /** Deletes a part, if it exists. */
+    public static void delete(Path part) throws IOException {
+        for (Path entry : entries(part)) {
+            delete(entry);
+        }
+        if (!containsOtherDisk(part)) {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    private static boolean containsOtherDisk(Path top) throws IOException {
+        for (Path entry : entries(top)) {
+            if (containsOtherDisk(entry)) {
+                return true;
+            }
+        }
+        return Files.isDirectory(top) && (Files.isSymbolicLink(top) || isMountPoint(top));
+    }
+
+    private static boolean isMountPoint(Path directory) throws IOException {
+        return directory.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && !Files.getAttribute(directory, "unix:dev")
+                        .equals(Files.getAttribute(directory.resolve(".."), "unix:dev"));
+    }
+
+    /** None for a file. The identity of a log comes last, because it shows that there still is data. */
+    private static List<Path> entries(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (var entries = Files.list(directory)) {
+            return entries.filter(entry -> !nameOf(entry).equals(OF_FILE_SYSTEM))
+                    .sorted(Comparator.comparing(entry -> nameOf(entry).equals("identity")))
+                    .toList();
+        }
+    }
+
+    private static String nameOf(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+}

@@ -1,0 +1,197 @@
+package io.raftkv.raft.service;
+
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.RecoverCluster;
+import io.raftkv.raft.node.Survivor;
+import io.raftkv.raft.session.ClientSessions;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.MarkerFile;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.CreationGuard;
+import io.raftkv.raft.transport.GrpcTransportConfig;
+import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.transport.PeerState;
+import io.raftkv.raft.transport.PeerSurvey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps that create the cluster of a {@link RaftServer}. Each looks for running servers first, and leaves a directory that
+ * is either complete or refused. {@link RaftServer.Builder} states their contracts.
+ *
+ * @param known the addresses of the servers that this one was told about
+ * @param abandoned see {@link CreationGuard#abandoned}
+ */
+record ClusterCreation(
+        Identity identity,
+        String address,
+        Disk disk,
+        GrpcTransportConfig network,
+        Collection<String> known,
+        Set<Long> abandoned) {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCreation.class);
+
+    /** The state of the new cluster, and the log entry that it stands for. */
+    private record Content(ClientSessions state, LogPosition position, CreationGuard.@Nullable Source source) {}
+
+    /** For a server without data that is about to start with these initial members. */
+    void checkBootstrap(Configuration members) {
+        if (Set.copyOf(members.addresses().values()).size()
+                < members.addresses().size()) {
+            throw new IllegalArgumentException(
+                    "two servers have the same address in " + members.addresses() + "; give each its own");
+        }
+        var others = new HashSet<>(members.members());
+        others.remove(identity.serverId());
+        requireNoOtherCluster(others, null);
+    }
+
+    void init(ClientSessions state) {
+        create(() -> new Content(state, new LogPosition(1, 1), null));
+    }
+
+    void restore(ClientSessions state, Path file) {
+        create(() -> {
+            var backup = Backup.readFrom(file);
+            requireNewClusterId(file, backup.clusterId());
+            backup.loadInto(state);
+            return new Content(state, new LogPosition(1, backup.term()), null);
+        });
+    }
+
+    /** Returns the report. */
+    List<String> recover(Supplier<ClientSessions> states, List<Path> directories) {
+        var report = new ArrayList<String>();
+        var survivors = new LinkedHashMap<Survivor, ClientSessions>();
+        try {
+            create(() -> {
+                for (Path directory : directories) {
+                    Identity owner = ownerOf(directory, survivors.keySet());
+                    var old = NioDisk.open(directory);
+                    ClientSessions state = states.get();
+                    survivors.put(Survivor.open(old, owner, new InMemoryStateMachine<>(old, state)), state);
+                }
+                return bestOf(survivors, report);
+            });
+        } finally {
+            survivors.keySet().forEach(Survivor::close);
+        }
+        report.forEach(line -> LOG.warn("recovery: {}", line));
+        return List.copyOf(report);
+    }
+
+    private static Content bestOf(Map<Survivor, ClientSessions> survivors, List<String> report) {
+        var all = List.copyOf(survivors.keySet());
+        var nonces = RecoverCluster.requireOneBootstrap(all);
+        Survivor best = RecoverCluster.best(all);
+        LogPosition last = best.lastEntry();
+        best.applyAll(index -> {});
+        report.add(
+                "the data is that of " + best.identity() + ", up to entry " + last.index() + " of term " + last.term());
+        best.roleWarning().ifPresent(report::add);
+        var servers = all.stream().map(each -> each.identity().serverId()).collect(Collectors.toSet());
+        return new Content(
+                Objects.requireNonNull(survivors.get(best)),
+                last.index() == 0 ? new LogPosition(1, 1) : last,
+                new CreationGuard.Source(best.identity().clusterId(), nonces, servers, best.configuration(), last));
+    }
+
+    private Identity ownerOf(Path survivor, Collection<Survivor> others) {
+        Identity owner = Optional.of(survivor)
+                .filter(Files::isDirectory)
+                .flatMap(existing -> Identity.of(NioDisk.open(existing)))
+                .orElseThrow(() -> new IllegalArgumentException(survivor + " is not the data directory of a server"));
+        requireNewClusterId(survivor, owner.clusterId());
+        for (Survivor other : others) {
+            if (other.identity().clusterId() != owner.clusterId()) {
+                throw new IllegalArgumentException(
+                        survivor + " belongs to " + owner + ", and another survivor to " + other.identity());
+            }
+        }
+        return owner;
+    }
+
+    /** Clients know a cluster only by its id. */
+    private void requireNewClusterId(Path source, long clusterId) {
+        if (clusterId == identity.clusterId()) {
+            throw new IllegalArgumentException(source + " belongs to cluster " + Long.toHexString(clusterId)
+                    + "; give the new cluster another id, so that no client takes the former servers for it");
+        }
+    }
+
+    private void create(Supplier<Content> reading) {
+        if (Identity.of(disk).isPresent() || hasSavedState()) {
+            MarkerFile.INCOMPLETE.requireAbsent(disk);
+            throw new StorageException(
+                    "data directory " + disk.describe() + " has data, and a cluster is created only once;"
+                            + " start the server, or choose an empty directory");
+        }
+        MarkerFile.INCOMPLETE.set(disk);
+        Content content;
+        try {
+            content = reading.get();
+            requireNoOtherCluster(Set.of(), content.source());
+        } catch (RuntimeException refused) {
+            MarkerFile.INCOMPLETE.clear(disk); // nothing was written, so the server may still join a cluster
+            throw refused;
+        }
+        var alone = Configuration.of(new TreeMap<>(Map.of(identity.serverId(), address)));
+        RecoverCluster.fromState(content.state(), disk, identity, new SnapshotMetadata(content.position(), alone));
+    }
+
+    private boolean hasSavedState() {
+        try {
+            return disk.exists("state/state");
+        } catch (IOException e) {
+            throw new StorageException(
+                    "data directory " + disk.describe() + " cannot be read: " + FileTrouble.reason(e), e);
+        }
+    }
+
+    private void requireNoOtherCluster(Set<Long> otherMembers, CreationGuard.@Nullable Source source) {
+        var addresses = new LinkedHashSet<>(known);
+        if (source != null) {
+            addresses.addAll(source.configuration().addresses().values());
+        }
+        addresses.remove(address);
+        var own = otherMembers.isEmpty()
+                ? PeerState.creating(address, identity.clusterId(), identity.serverId())
+                : PeerState.EMPTY;
+        try (var survey = new PeerSurvey(
+                new PeerChannels(network.security()), own, network.maxBackoff().multipliedBy(2))) {
+            network.listenAddresses().forEach(survey::listen);
+            var refusal = new CreationGuard(identity.clusterId(), otherMembers, source, abandoned)
+                    .check(survey.run(addresses), LOG::warn);
+            if (refusal.isPresent()) {
+                throw new StorageException("no cluster is created in data directory " + disk.describe() + ": "
+                        + refusal.get().message("abandonCluster(0x%sL)"));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while looking for running servers; no cluster was created", e);
+        }
+    }
+}
