@@ -407,6 +407,21 @@ jobs:
           name: recovery-logs-${{ matrix.check }}
           path: target/recovery/**/n*.log
 
+  operator-sequences:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: >
+          mvn -B -ntp -Pslow -pl kv-server -am verify -Dtest=None -Dit.test=OperatorSequencesIT
+          -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+          -Draftkv.sequences=2500 -Draftkv.sequences.seed=${{ github.run_number }}0000
+
   released-etcd:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

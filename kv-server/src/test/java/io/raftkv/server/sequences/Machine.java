@@ -1,0 +1,72 @@
+package io.raftkv.server.sequences;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A machine with one server: its disk, its configuration, and what the checks know about them. Numbered from 1. */
+final class Machine {
+    /** What the configuration tells a server without data. */
+    enum Mode {
+        /** {@code new}, or {@code bootstrap}. */
+        BOOTSTRAP,
+        /** {@code auto}, with automatic rebuilds. */
+        AUTO,
+        EXISTING,
+        /** The configuration that is right for every start. */
+        JOIN,
+        /** The library's call that recovers and starts. */
+        RECOVER
+    }
+
+    final int number;
+    final String host;
+    final Path directory;
+
+    // The configuration. Nothing is removed from it unless a step says so.
+    Mode mode = Mode.JOIN;
+    List<Machine> listed = List.of();
+    boolean isForced;
+    long rebuildOf;
+    final Set<Long> abandoned = new TreeSet<>();
+    long clusterId = 1;
+    long serverId;
+    List<Path> survivors = List.of();
+    Set<Integer> writesOfSurvivors = Set.of();
+
+    /** The last acknowledgement from this disk; null if there was none. */
+    volatile Deployment.Ack lastAck;
+
+    /** Whether the disk was wiped, and is not known to have got data since. */
+    volatile boolean isBlank = true;
+
+    /** The steps through which this disk may still become a new cluster. */
+    final List<Histories.Creation> creations = new CopyOnWriteArrayList<>();
+
+    /** Null unless the server has started and still runs. */
+    volatile Deployment.Server server;
+
+    volatile String lastRefusal = "";
+
+    /** Starts the server, and is its client. Null after a stop. */
+    Thread process;
+
+    Machine(int number, String host, Path directory) {
+        this.number = number;
+        this.host = host;
+        this.directory = directory;
+        this.serverId = number;
+    }
+
+    Set<Integer> writes() {
+        var ack = lastAck;
+        return ack == null ? Set.of() : ack.writes();
+    }
+
+    @Override
+    public String toString() {
+        return "n" + number;
+    }
+}

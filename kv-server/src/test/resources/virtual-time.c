@@ -1,0 +1,236 @@
+// Simulated time for a whole JVM, to be loaded with LD_PRELOAD on Linux.
+//
+// The clocks stand almost still while any thread works. When all threads wait, those with a readable socket are woken; if
+// there are none, the clocks jump to the earliest timeout. So real servers on loopback run through their timers as fast as the
+// processor allows, and never time out because the machine is slow. The order of threads remains the kernel's choice.
+//
+// It can also freeze a directory, which leaves the files as a killed process would; see is_frozen.
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/stat.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+#define REAL(name) ({ static __typeof__(name) *real; real ? real : (real = dlsym(RTLD_NEXT, #name)); })
+
+#define SECOND 1000000000LL
+#define NEVER INT64_MAX
+#define TIME_OF_DAY_AT_START (1800000000 * SECOND)
+#define NANOS_PER_READING 1000 // so that a loop which spins until a deadline ends
+#define TICK (SECOND / 100)    // timeouts that are close together expire together
+#define MAX_WAITERS 8192
+
+struct waiter {
+    const void *condition; // NULL if it waits for sockets
+    int epoll;             // -1 if it waits for a condition
+    int64_t deadline;
+    int result;
+    sem_t woken;
+};
+
+static _Atomic int64_t now = 1000 * SECOND;
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // guards all variables below
+static struct waiter *waiters[MAX_WAITERS];
+static int waiting;
+static int working = 1;
+
+// Clocks
+
+int clock_gettime(clockid_t clock, struct timespec *time) {
+    if (clock != CLOCK_MONOTONIC && clock != CLOCK_REALTIME) return REAL(clock_gettime)(clock, time);
+    int64_t nanos = (now += NANOS_PER_READING) + (clock == CLOCK_REALTIME ? TIME_OF_DAY_AT_START : 0);
+    *time = (struct timespec){nanos / SECOND, nanos % SECOND};
+    return 0;
+}
+
+int gettimeofday(struct timeval *time, void *zone) {
+    struct timespec exact;
+    clock_gettime(CLOCK_REALTIME, &exact);
+    TIMESPEC_TO_TIMEVAL(time, &exact);
+    return 0;
+}
+
+// The size of a time shows which of the two clocks it refers to.
+static int64_t deadline_of(const struct timespec *time) {
+    if (time->tv_sec >= NEVER / SECOND) return NEVER;
+    int64_t nanos = time->tv_sec * SECOND + time->tv_nsec;
+    return nanos >= TIME_OF_DAY_AT_START ? nanos - TIME_OF_DAY_AT_START : nanos;
+}
+
+// Scheduling
+
+static void wake(int position, int result) {
+    struct waiter *waiter = waiters[position];
+    waiters[position] = waiters[--waiting];
+    working++;
+    waiter->result = result;
+    sem_post(&waiter->woken);
+}
+
+static void continue_if_all_wait(void) {
+    static struct pollfd sockets[MAX_WAITERS];
+    if (working > 0) return;
+    int64_t earliest = NEVER;
+    for (int i = 0; i < waiting; i++) {
+        sockets[i] = (struct pollfd){waiters[i]->epoll, POLLIN, 0};
+        if (waiters[i]->deadline < earliest) earliest = waiters[i]->deadline;
+    }
+    if (poll(sockets, waiting, 0) <= 0 && earliest > now && earliest != NEVER) now = (earliest / TICK + 1) * TICK;
+    for (int i = waiting - 1; i >= 0; i--) {
+        if (sockets[i].revents || waiters[i]->deadline <= now) wake(i, ETIMEDOUT);
+    }
+}
+
+static void add_working(int change) {
+    int error = errno;
+    pthread_mutex_lock(&lock);
+    working += change;
+    continue_if_all_wait();
+    pthread_mutex_unlock(&lock);
+    errno = error;
+}
+
+static int await(struct waiter waiter, pthread_mutex_t *held) {
+    sem_init(&waiter.woken, 0, 0);
+    pthread_mutex_lock(&lock);
+    if (waiting == MAX_WAITERS) abort();
+    waiters[waiting++] = &waiter;
+    working--;
+    continue_if_all_wait();
+    pthread_mutex_unlock(&lock);
+    if (held) pthread_mutex_unlock(held);
+    while (REAL(sem_wait)(&waiter.woken) != 0) {}
+    if (held) pthread_mutex_lock(held);
+    return waiter.result;
+}
+
+static int signal_up_to(int count, const void *condition) {
+    pthread_mutex_lock(&lock);
+    for (int i = waiting - 1; i >= 0 && count > 0; i--) {
+        if (waiters[i]->condition == condition) {
+            wake(i, 0);
+            count--;
+        }
+    }
+    pthread_mutex_unlock(&lock);
+    return 0;
+}
+
+// The ways in which a JVM and RocksDB wait
+
+int pthread_cond_signal(pthread_cond_t *condition) { return signal_up_to(1, condition); }
+
+int pthread_cond_broadcast(pthread_cond_t *condition) { return signal_up_to(INT_MAX, condition); }
+
+int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *held) {
+    return await((struct waiter){condition, -1, NEVER}, held);
+}
+
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *held, const struct timespec *until) {
+    return await((struct waiter){condition, -1, deadline_of(until)}, held);
+}
+
+int pthread_cond_clockwait(pthread_cond_t *condition, pthread_mutex_t *held, clockid_t clock, const struct timespec *until) {
+    return pthread_cond_timedwait(condition, held, until);
+}
+
+int epoll_wait(int epoll, struct epoll_event *events, int capacity, int millis) {
+    int64_t deadline = millis < 0 ? NEVER : now + millis * (SECOND / 1000);
+    int ready;
+    while ((ready = REAL(epoll_wait)(epoll, events, capacity, 0)) == 0 && now < deadline) {
+        await((struct waiter){NULL, epoll, deadline}, NULL);
+    }
+    return ready;
+}
+
+// Only the JVM's thread for signals waits like this.
+int sem_wait(sem_t *semaphore) {
+    add_working(-1);
+    int result = REAL(sem_wait)(semaphore);
+    add_working(1);
+    return result;
+}
+
+// The launcher waits like this for the whole run. Other threads wait only for a moment, which must not let time pass.
+int pthread_join(pthread_t thread, void **value) {
+    if (gettid() == getpid()) add_working(-1);
+    return REAL(pthread_join)(thread, value);
+}
+
+struct start {
+    void *(*function)(void *);
+    void *argument;
+};
+
+static void *run_thread(void *allocated) {
+    struct start start = *(struct start *) allocated;
+    free(allocated);
+    void *value = start.function(start.argument);
+    add_working(-1);
+    return value;
+}
+
+int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*function)(void *), void *argument) {
+    struct start *start = malloc(sizeof *start);
+    *start = (struct start){function, argument};
+    add_working(1);
+    if (REAL(pthread_create)(thread, attributes, run_thread, start) != 0) abort();
+    return 0;
+}
+
+// Interrupted steps
+
+static char frozen_directory[PATH_MAX];
+static int changes_left;
+
+// mkdir("/proc/freeze/N/DIRECTORY") lets N more names in the directory be created, renamed or deleted. All later attempts fail,
+// including those of a cleanup. It succeeds if an attempt has failed since the last such call.
+static int is_frozen(const char *path) {
+    pthread_mutex_lock(&lock);
+    int result = *frozen_directory && strncmp(path, frozen_directory, strlen(frozen_directory)) == 0 && --changes_left < 0;
+    pthread_mutex_unlock(&lock);
+    if (result) errno = EIO;
+    return result;
+}
+
+// mkdir("/proc/exit/STATUS") ends the process. A JVM that exits waits for a timeout, while its halted threads count as working.
+int mkdir(const char *path, mode_t mode) {
+    int status;
+    if (sscanf(path, "/proc/exit/%d", &status) == 1) _exit(status);
+    pthread_mutex_lock(&lock);
+    int has_failed = changes_left < 0;
+    int is_command = sscanf(path, "/proc/freeze/%d%4095[^\n]", &changes_left, frozen_directory) == 2;
+    pthread_mutex_unlock(&lock);
+    if (is_command) return has_failed ? 0 : -1;
+    return is_frozen(path) ? -1 : REAL(mkdir)(path, mode);
+}
+
+int rename(const char *from, const char *to) { return is_frozen(to) ? -1 : REAL(rename)(from, to); }
+
+int unlink(const char *path) { return is_frozen(path) ? -1 : REAL(unlink)(path); }
+
+int rmdir(const char *path) { return is_frozen(path) ? -1 : REAL(rmdir)(path); }
+
+int open64(const char *path, int flags, ...) {
+    va_list rest;
+    va_start(rest, flags);
+    mode_t mode = flags & O_CREAT ? va_arg(rest, mode_t) : 0;
+    va_end(rest);
+    return flags & O_CREAT && is_frozen(path) ? -1 : REAL(open64)(path, flags, mode);
+}
+
+int open(const char *path, int flags, ...) __attribute__((alias("open64")));
