@@ -2,11 +2,13 @@ package io.raftkv.jepsen;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.stream.Stream;
 
 /** What judges histories stands by itself, so that it can judge any store's: checker upon model upon history. */
 @AnalyzeClasses(packages = "io.raftkv.jepsen", importOptions = DoNotIncludeTests.class)
@@ -64,4 +66,21 @@ class PackageDependenciesTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.raftkv.jepsen.command..");
+
+    @ArchTest
+    static final ArchRule generalPackagesKnowNoParticularServer = noClasses()
+            .that()
+            .resideInAnyPackage(packages(
+                    "os", "net", "real", "system", "node", "run", "campaign", "shrink", "report", "nemesis", "process"))
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(packages("etcd", "sim", "selftest"));
+
+    @ArchTest
+    static final ArchRule packagesFormNoCycle =
+            slices().matching("io.raftkv.jepsen.(**)").should().beFreeOfCycles();
+
+    private static String[] packages(String... names) {
+        return Stream.of(names).map(name -> "io.raftkv.jepsen." + name + "..").toArray(String[]::new);
+    }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.ServerTraces;
-import io.raftkv.jepsen.process.TempDirectory;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
@@ -103,7 +103,7 @@ record RunReport(
             var traces = new ServerTraces(directory.resolve(LOGS));
             Retelling retelling = world instanceof ReplayableWorld replayable
                     ? replayable.retelling()
-                    : world instanceof Retelling own ? own : traces;
+                    : world instanceof Retelling own && !own.logs().isEmpty() ? own : traces;
             var saved = SavedRun.of(world.name(), world.plan(), result);
             Path page = RunDirectory.write(saved, result, again(world), retelling, directory);
             err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");

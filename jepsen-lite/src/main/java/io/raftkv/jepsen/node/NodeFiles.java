@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.TempDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

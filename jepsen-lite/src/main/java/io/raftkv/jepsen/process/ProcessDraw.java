@@ -4,6 +4,7 @@ import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.workload.Workload;
 import io.raftkv.jepsen.workload.Workloads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     private static final Set<String> LIKE_STORE = Set.of("register", "kv", "append", "bank", "set", "stale-read");
 
     /** The faults that reach code which the simulation lacks: RocksDB, its snapshots, and the connections of peers. */
-    static final List<String> OF_REAL_PARTS =
+    public static final List<String> OF_REAL_PARTS =
             List.of("kill", "kill-all", "pause", "partition-one", "primaries", "compact", "defragment");
 
     /** It mounts file systems, so the user must ask for it. */
@@ -73,7 +74,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
                                 .toList(),
                 nemesis != null
                         ? List.of(nemesis)
-                        : ProcessRun.possibleFaults(options).stream()
+                        : ProcessWorld.provider().possibleFaults(options).stream()
                                 .filter(name -> !name.equals(MOUNTING))
                                 .toList());
     }
@@ -90,7 +91,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     private static List<String> workloadsOf(Program program) {
         return Workloads.all().stream()
                 .map(Workloads.Entry::name)
-                .filter(name -> ProcessRun.objection(name, program).isEmpty())
+                .filter(name -> whyImpossible(name, program).isEmpty())
                 .sorted(Comparator.comparing(LIKE_STORE::contains))
                 .toList();
     }
@@ -166,5 +167,16 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
 
     private static int clients(String workload, int wanted) {
         return Math.min(wanted, MOST_CLIENTS.getOrDefault(workload, wanted));
+    }
+
+    /** The reason why a workload is impossible with a program; empty if it is possible. */
+    static String whyImpossible(String name, Program program) {
+        Workload workload = Workloads.create(name);
+        if (workload.isOnlySimulated()) {
+            return "the workload " + name + " runs only with --world sim";
+        }
+        return workload.needsOwnServer() && program instanceof Program.Foreign
+                ? "the workload " + name + " needs this project's server"
+                : "";
     }
 }

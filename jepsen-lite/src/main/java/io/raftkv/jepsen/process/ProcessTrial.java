@@ -20,7 +20,10 @@ import java.util.function.Function;
 @Internal
 public record ProcessTrial(Function<TestSpec, TestResult> world) {
 
-    private static final Duration QUICK_START = ProcessRecovery.LIMIT.dividedBy(4);
+    /** How long servers may take to start, or to recover. The system property {@code raftkv.jepsen.patience} sets it, in seconds. */
+    public static final Duration TIME_LIMIT = Duration.ofSeconds(Long.getLong("raftkv.jepsen.patience", 60));
+
+    private static final Duration QUICK_START = TIME_LIMIT.dividedBy(4);
 
     /** Runs tests with these servers, and keeps their output only after a violation. */
     public static ProcessTrial of(ProcessOptions options) {

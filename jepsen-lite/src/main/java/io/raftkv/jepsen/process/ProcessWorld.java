@@ -1,17 +1,34 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
+import io.raftkv.jepsen.run.Services;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Runs tests with servers as processes, in real time. */
 public final class ProcessWorld {
 
+    /** The implementation. It uses the types of this package, so it is loaded as a service and not imported. */
+    @Internal
+    public interface Provider {
+        /** See {@link ProcessWorld#of}. */
+        World open(Plan plan, ProcessOptions options, Consumer<String> progress, boolean onlyLogsOfViolation);
+
+        /** The names of the nemeses whose faults are all possible with these servers. Starts no server. */
+        List<String> possibleFaults(ProcessOptions options);
+    }
+
     private ProcessWorld() {}
+
+    static Provider provider() {
+        return Services.load(Provider.class);
+    }
 
     /**
      * Runs a test. Returns when the run is over and everything that it started is gone.
@@ -30,6 +47,10 @@ public final class ProcessWorld {
      * @param onlyLogsOfViolation whether any other result leaves the directory for logs as it is
      */
     public static World of(Plan plan, ProcessOptions options, Consumer<String> progress, boolean onlyLogsOfViolation) {
-        return ProcessRun.open(plan, options, progress, onlyLogsOfViolation);
+        String reason = ProcessDraw.whyImpossible(plan.spec().workload(), options.program());
+        if (!reason.isEmpty()) {
+            throw new HarnessException(reason);
+        }
+        return provider().open(plan, options, progress, onlyLogsOfViolation);
     }
 }

@@ -49,12 +49,12 @@ public final class ServerTraces implements Retelling {
     }
 
     /** The trace of a server, in the directory of a run. */
-    static Path of(Path directory, String server) {
+    public static Path of(Path directory, String server) {
         return directory.resolve(server + SUFFIX);
     }
 
     /** Whether a file belongs to a trace. */
-    static boolean isPart(Path file) {
+    public static boolean isPart(Path file) {
         var name = file.getFileName().toString();
         return name.endsWith(SUFFIX) || name.endsWith(SUFFIX + EARLIER);
     }
@@ -64,7 +64,7 @@ public final class ServerTraces implements Retelling {
      *
      * @param begun when the history began, in nanoseconds of this machine
      */
-    static void writeFaults(Path directory, long begun, History history) {
+    public static void writeFaults(Path directory, long begun, History history) {
         var text = new StringBuilder(line(begun, "said", "The tester begins."));
         history.events().stream()
                 .filter(Event::isNemesis)

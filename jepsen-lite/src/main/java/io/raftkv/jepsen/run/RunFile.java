@@ -91,6 +91,9 @@ public final class RunFile {
         if (spec.conditions() != Conditions.USUAL) {
             object.addProperty("conditions", spec.conditions().toString());
         }
+        if (!spec.checks().isEmpty()) {
+            object.add("checks", texts(spec.checks()));
+        }
         object.add("schedule", texts(run.plan().schedule().steps()));
         if (run.plan().operations() instanceof Operations.Only only) {
             object.add("operations", texts(only.starts()));
@@ -139,7 +142,8 @@ public final class RunFile {
                 Duration.ofMillis(fields.number("timeMillis")),
                 fields.number("seed"),
                 fields.has("conditions") ? Conditions.parse(fields.text("conditions")) : Conditions.USUAL,
-                fields.has("program") ? NodeProgram.fromJson(fields.object("program")) : null);
+                fields.has("program") ? NodeProgram.fromJson(fields.object("program")) : null,
+                fields.has("checks") ? fields.texts("checks") : List.of());
         var plan = new Plan(spec, schedule(fields.texts("schedule")), operations(fields));
         return new SavedRun(
                 fields.text("world"),

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param seed determines all random choices
  * @param conditions whether the seed also determines the limits of the servers and the habits of the clients
  * @param program runs in place of this project's servers; null for these
+ * @param checks the names of checks that the run must have whatever its seed, as {@code jepsen-lite list} shows them
  */
 public record TestSpec(
         String workload,
@@ -43,7 +44,8 @@ public record TestSpec(
         Duration time,
         long seed,
         Conditions conditions,
-        @Nullable NodeProgram program) {
+        @Nullable NodeProgram program,
+        List<String> checks) {
 
     private static final int MAX_NODES = 9;
     private static final int MAX_PROGRAMS = 100;
@@ -78,6 +80,7 @@ public record TestSpec(
      * @throws IllegalArgumentException if a value is wrong; the message names it and its range
      */
     public TestSpec {
+        checks = List.copyOf(checks);
         if (program == null) {
             Workloads.create(workload);
         } else {
@@ -97,6 +100,20 @@ public record TestSpec(
         require(clients <= MAX_CLIENTS, "clients", clients, "at most " + MAX_CLIENTS);
         require(rate >= 1, "rate", rate, "at least 1");
         require(time.isPositive(), "time", time, "above 0");
+    }
+
+    /** With only the checks that the seed determines. */
+    public TestSpec(
+            String workload,
+            String nemesis,
+            int nodes,
+            int clients,
+            int rate,
+            Duration time,
+            long seed,
+            Conditions conditions,
+            @Nullable NodeProgram program) {
+        this(workload, nemesis, nodes, clients, rate, time, seed, conditions, program, List.of());
     }
 
     /** A test of this project's servers. */
@@ -124,32 +141,37 @@ public record TestSpec(
 
     /** The same test with another seed. */
     public TestSpec seed(long other) {
-        return new TestSpec(workload, nemesis, nodes, clients, rate, time, other, conditions, program);
+        return new TestSpec(workload, nemesis, nodes, clients, rate, time, other, conditions, program, checks);
     }
 
     /** The same test with another length. */
     public TestSpec time(Duration other) {
-        return new TestSpec(workload, nemesis, nodes, clients, rate, other, seed, conditions, program);
+        return new TestSpec(workload, nemesis, nodes, clients, rate, other, seed, conditions, program, checks);
     }
 
     /** The same test with other clients. */
     public TestSpec clients(int otherClients, int otherRate) {
-        return new TestSpec(workload, nemesis, nodes, otherClients, otherRate, time, seed, conditions, program);
+        return new TestSpec(workload, nemesis, nodes, otherClients, otherRate, time, seed, conditions, program, checks);
     }
 
     /** The same test with another number of servers. */
     public TestSpec nodes(int other) {
-        return new TestSpec(workload, nemesis, other, clients, rate, time, seed, conditions, program);
+        return new TestSpec(workload, nemesis, other, clients, rate, time, seed, conditions, program, checks);
     }
 
     /** The same test with other faults. */
     public TestSpec nemesis(String other) {
-        return new TestSpec(workload, other, nodes, clients, rate, time, seed, conditions, program);
+        return new TestSpec(workload, other, nodes, clients, rate, time, seed, conditions, program, checks);
+    }
+
+    /** The same test with other selected checks. */
+    public TestSpec checks(List<String> other) {
+        return new TestSpec(workload, nemesis, nodes, clients, rate, time, seed, conditions, program, other);
     }
 
     /** The same test under other conditions. */
     public TestSpec conditions(Conditions other) {
-        return new TestSpec(workload, nemesis, nodes, clients, rate, time, seed, other, program);
+        return new TestSpec(workload, nemesis, nodes, clients, rate, time, seed, other, program, checks);
     }
 
     /**
@@ -242,7 +264,8 @@ public record TestSpec(
                 + " " + faults
                 + " --nodes " + nodes + " --clients " + clients + " --rate " + rateText() + " --time " + time.toMillis()
                 + "ms --seed " + seed
-                + (conditions == Conditions.USUAL ? "" : " --conditions " + conditions);
+                + (conditions == Conditions.USUAL ? "" : " --conditions " + conditions)
+                + (checks.isEmpty() ? "" : " --checks " + quoted(String.join(",", checks)));
     }
 
     /** The flags that select what is tested. */

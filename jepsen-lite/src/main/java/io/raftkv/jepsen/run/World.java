@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The servers, clients and faults of one run, of one kind: simulated servers, real processes, or programs that speak
  * Maelstrom's protocol. The {@link Runner} calls the steps in the order in which they stand here, on one thread. A new kind of
- * server implements this, like {@code ProcessRun}, with a {@link ClientProcess} for each client and one {@link ActiveFaults}.
+ * server implements this, like {@code EtcdTarget}, with a {@link ClientProcess} for each client and one {@link ActiveFaults}.
  */
 public interface World {
 

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.sim;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.sim.invariant.StablePeriod;
 import io.raftkv.jepsen.workload.UnknownOutcomeException;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;

@@ -2,6 +2,8 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.KeyspaceTally;
+import io.raftkv.jepsen.sim.invariant.CatalogWatch;
+import io.raftkv.jepsen.sim.invariant.SmokeCheck;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Etcd;

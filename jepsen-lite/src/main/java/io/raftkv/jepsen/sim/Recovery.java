@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.sim.invariant.LaggingMembers;
+import io.raftkv.jepsen.sim.invariant.SmokeCheck;
 import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;

@@ -66,7 +66,7 @@ final class SimulatedChannel extends ManagedChannel {
     private final Simulation simulation;
     private final Executor client;
     private final Supplier<@Nullable Port> server;
-    private final Function<MethodDescriptor<?, ?>, Fate> fates;
+    private final Function<MethodDescriptor<?, ?>, CallFaults> fates;
     private boolean isShutdown;
 
     /**
@@ -80,7 +80,7 @@ final class SimulatedChannel extends ManagedChannel {
             Simulation simulation,
             Executor client,
             Supplier<@Nullable Port> server,
-            Function<MethodDescriptor<?, ?>, Fate> fates) {
+            Function<MethodDescriptor<?, ?>, CallFaults> fates) {
         this.simulation = simulation;
         this.client = client;
         this.server = server;
@@ -140,7 +140,7 @@ final class SimulatedChannel extends ManagedChannel {
         private @Nullable ServerEnd serverEnd;
         private @Nullable Metadata headers;
         private Metadata trailers = new Metadata();
-        private Fate fate = Fate.GOOD;
+        private CallFaults fate = CallFaults.GOOD;
         private long wantedResponses;
         private long deliveredResponses;
         private boolean isHalfClosePending;
@@ -159,8 +159,8 @@ final class SimulatedChannel extends ManagedChannel {
         @SuppressWarnings("unchecked") // R and S stand for whatever types the server uses
         public void start(ClientCall.Listener<A> newListener, Metadata sent) {
             listener = newListener;
-            fate = port == null ? Fate.REFUSED : fates.apply(method);
-            if (port == null || fate.equals(Fate.REFUSED)) {
+            fate = port == null ? CallFaults.REFUSED : fates.apply(method);
+            if (port == null || fate.equals(CallFaults.REFUSED)) {
                 abort(Status.UNAVAILABLE.withDescription("the connection was refused"));
                 return;
             }

@@ -15,6 +15,8 @@ import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.sim.invariant.DeposedLeaders;
+import io.raftkv.jepsen.sim.invariant.ReadIndexWatch;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Behaviour;
 import io.raftkv.jepsen.workload.Command;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -417,11 +420,9 @@ public final class SimulatedRun<A extends Invocation> {
         return answers.verdict(history());
     }
 
-    /** The drills, if these are key-value servers that are ready for them. */
-    Optional<Drills> drills() {
-        return servers instanceof SimulatedServers stores
-                ? DrillCluster.of(simulation, stores).map(Drills::new)
-                : Optional.empty();
+    /** Runs a scenario if these are key-value servers, and returns its first wrong answer. */
+    Optional<Verdict> runScenario(BiFunction<Simulation, SimulatedServers, Optional<Verdict>> scenario) {
+        return servers instanceof SimulatedServers stores ? scenario.apply(simulation, stores) : Optional.empty();
     }
 
     /** The versions of the key that the explanation of a violation names, as the servers have them now. */

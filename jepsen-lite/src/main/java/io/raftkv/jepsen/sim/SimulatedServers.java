@@ -18,6 +18,10 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.sim.SimulatedChannel.Port;
+import io.raftkv.jepsen.sim.invariant.QuotaCheck;
+import io.raftkv.jepsen.sim.invariant.SmokeCheck;
+import io.raftkv.jepsen.sim.invariant.StoreContents;
+import io.raftkv.jepsen.sim.invariant.StoredStateWatch;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.GrpcStore;
@@ -130,7 +134,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** The configuration of the server that has started last. Its limits are those of all. */
-    RaftNodeConfig config() {
+    public RaftNodeConfig config() {
         return Objects.requireNonNull(config);
     }
 
@@ -212,9 +216,11 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** When the connection of a new call is reset: for one of so many calls, after a quarter of a millisecond to half a second. */
-    private Fate fate(int oneOf) {
+    private CallFaults fate(int oneOf) {
         var random = randomOf("resets");
-        return isHealed || random.nextInt(oneOf) > 0 ? Fate.GOOD : Fate.resetAfterNanos(1L << random.nextInt(18, 30));
+        return isHealed || random.nextInt(oneOf) > 0
+                ? CallFaults.GOOD
+                : CallFaults.resetAfterNanos(1L << random.nextInt(18, 30));
     }
 
     /** Whether a server is running and has not stopped since it opened this store. */
@@ -298,7 +304,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                 simulation,
                 this::execute,
                 () -> machine.process().isAlive() ? machine.clientPort() : null,
-                method -> Fate.GOOD);
+                method -> CallFaults.GOOD);
         var rpc = new Rpc(channel, this::after, SimulatedChannel.NO_DEADLINE, true);
         return new GrpcStore(
                 change.apply(rpc),
@@ -313,8 +319,8 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** The same with other settings and connections. */
-    KvClient newClient(
-            long server, UnaryOperator<KvClientConfig> change, Function<MethodDescriptor<?, ?>, Fate> fates) {
+    public KvClient newClient(
+            long server, UnaryOperator<KvClientConfig> change, Function<MethodDescriptor<?, ?>, CallFaults> fates) {
         var ids = new ArrayList<>(cluster.ids());
         Collections.rotate(ids, -ids.indexOf(server));
         var endpoints =
@@ -324,9 +330,9 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     /** The port of an endpoint is the id of its server. */
     private final class SimulatedClients implements ClientEnvironment {
-        private final Function<MethodDescriptor<?, ?>, Fate> fates;
+        private final Function<MethodDescriptor<?, ?>, CallFaults> fates;
 
-        SimulatedClients(Function<MethodDescriptor<?, ?>, Fate> fates) {
+        SimulatedClients(Function<MethodDescriptor<?, ?>, CallFaults> fates) {
             this.fates = fates;
         }
 
@@ -388,7 +394,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** The latest revision in a server's store. */
-    long revisionOf(long server) {
+    public long revisionOf(long server) {
         return storeOf(server).state().revision();
     }
 
@@ -460,7 +466,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         Map<Long, Set<String>> records = new TreeMap<>();
         comparable.forEach(id -> records.put(id, unobserved(() -> {
             try (var view = Objects.requireNonNull(memories.get(id)).view()) {
-                return new LinkedHashSet<>(RocksDrill.contents(view));
+                return new LinkedHashSet<>(StoreContents.contents(view));
             }
         })));
         return records.entrySet().stream()
@@ -478,7 +484,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** Reads from the store of a server; empty if the request is refused. */
-    Optional<RangeResponse> read(long server, RangeRequest request) {
+    public Optional<RangeResponse> read(long server, RangeRequest request) {
         try {
             return Optional.of(storeOf(server).range(request));
         } catch (KvException unreadable) {

@@ -5,11 +5,11 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
-import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
+import io.raftkv.jepsen.run.Services;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
@@ -20,7 +20,7 @@ import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.sim.CrashDrill;
+import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
@@ -28,7 +28,7 @@ import io.raftkv.server.state.StoreLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Runs one test of key-value servers in a simulation. The plan determines everything that happens, so the same plan
@@ -36,10 +36,7 @@ import java.util.function.Function;
  */
 public final class SimulatedWorld {
 
-    /** A drill takes as long as ten runs, and differs little from seed to seed. */
-    private static final int SEEDS_PER_CRASH_DRILL = 100;
-
-    private static final int SEEDS_PER_CLIENT_DRILL = 20;
+    private static final ScenarioTests SCENARIOS = Services.load(ScenarioTests.class);
 
     private SimulatedWorld() {}
 
@@ -149,13 +146,13 @@ public final class SimulatedWorld {
             if (!hasKeyspaces()) { // it knows only the first keyspace's majority
                 found.add(new Finding("answers", run.answered()));
             }
-            recovery = drilled(recovery, Drills::run);
+            recovery = after(recovery, SCENARIOS::afterRecovery);
             int place = found.size();
             found.add(new Finding("recovery", recovery));
             Verdict state = run.sameState();
             found.add(new Finding("same state", state));
             if (state instanceof Verdict.Valid) {
-                found.set(place, new Finding("recovery", drilled(recovery, Drills::runLast)));
+                found.set(place, new Finding("recovery", after(recovery, SCENARIOS::afterComparison)));
             }
         }
 
@@ -182,14 +179,7 @@ public final class SimulatedWorld {
             findings.add(new Finding("test", Examination.both(tested, served)));
             run.tally().ifPresent(tally -> findings.add(tally.finding()));
             findings.add(run.checked());
-            crashDrill().ifPresent(findings::add);
-            if (isDrilled(SEEDS_PER_CLIENT_DRILL, 3)) {
-                findings.add(new Finding(
-                        "client library", ClientDrill.run(plan.spec().seed(), build)));
-            }
-            if (isDrilled(SEEDS_PER_CRASH_DRILL, 4)) {
-                findings.add(new Finding("RocksDB", RocksDrill.run(plan.spec().seed())));
-            }
+            findings.addAll(SCENARIOS.standalone(plan.spec(), build));
         }
 
         @Override
@@ -200,26 +190,6 @@ public final class SimulatedWorld {
         @Override
         public String whyHistoriesDiffer() {
             return "the code or the file has changed";
-        }
-
-        /** Only some tests with random conditions have the drills that bring servers of their own. */
-        private boolean isDrilled(int seeds, int turn) {
-            return plan.spec().conditions() == Conditions.DRAWN
-                    && Math.floorMod(plan.spec().seed(), seeds) == turn;
-        }
-
-        private Optional<Finding> crashDrill() {
-            long seed = plan.spec().seed();
-            if (!isDrilled(SEEDS_PER_CRASH_DRILL, 2)) {
-                return Optional.empty();
-            }
-            var result = CrashDrill.run(seed, /* isHosted= */ Math.floorDiv(seed, SEEDS_PER_CRASH_DRILL) % 2 == 0);
-            return Optional.of(new Finding(
-                    "crash points",
-                    result.failure() == null
-                            ? new Verdict.Valid(result.restarts()
-                                    + " restarts after crashes between two disk operations lost nothing")
-                            : new Verdict.Invalid(result.failure())));
         }
 
         private boolean hasKeyspaces() {
@@ -233,11 +203,9 @@ public final class SimulatedWorld {
             return seen.isEmpty() ? run.versionsOfKeyIn(explanation) : seen.getFirst();
         }
 
-        /** The verdict on the recovery after some drills, which only a cluster that has recovered gets. */
-        private Verdict drilled(Verdict recovery, Function<Drills, Optional<Verdict>> drills) {
-            return recovery instanceof Verdict.Valid
-                    ? run.drills().flatMap(drills).orElse(recovery)
-                    : recovery;
+        /** The verdict on the recovery after a scenario, which only a cluster that has recovered gets. */
+        private Verdict after(Verdict recovery, BiFunction<Simulation, SimulatedServers, Optional<Verdict>> scenario) {
+            return recovery instanceof Verdict.Valid ? run.runScenario(scenario).orElse(recovery) : recovery;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.Accidents;
 import io.raftkv.jepsen.run.TestResult.Finding;
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says what an exception that ends a simulated run reveals about the servers. */
-final class Thrown {
+@Internal
+public final class Thrown {
 
     /** Packages whose failures are not those of a server. */
     private static final List<String> OF_TESTER = List.of("io.raftkv.jepsen.", "io.raftkv.raft.sim.");
@@ -24,7 +26,7 @@ final class Thrown {
     private Thrown() {}
 
     /** The finding about a broken guarantee, or about a server that has stopped by itself. */
-    static Finding finding(AssertionError broken) {
+    public static Finding finding(AssertionError broken) {
         Throwable cause = broken.getCause();
         if (cause instanceof OwnServers.StateMachineException) {
             return new Finding("state machine", new Verdict.Invalid(String.valueOf(cause.getMessage())));
@@ -36,7 +38,7 @@ final class Thrown {
     }
 
     /** The finding about the exception of a server. One of the tester is thrown again. */
-    static Finding finding(RuntimeException thrown) {
+    public static Finding finding(RuntimeException thrown) {
         if (thrown instanceof DamagedStoreException) {
             return new Finding(
                     "start", new Verdict.Invalid("a server does not start: " + thrown.getMessage() + details(thrown)));

@@ -1,6 +1,6 @@
 /**
  * A system under test that a YAML file describes. {@link io.raftkv.jepsen.system.SystemFile} reads the file, and a
- * {@link io.raftkv.jepsen.system.SystemClient} performs the operations. {@code io.raftkv.jepsen.process.SystemRun} runs the test.
+ * {@link io.raftkv.jepsen.system.SystemClient} performs the operations. {@code SystemTarget} starts the servers.
  */
 @NullMarked
 package io.raftkv.jepsen.system;

@@ -19,6 +19,7 @@ final class MutatedBuild {
             "io.raftkv.server.",
             "io.raftkv.client.",
             "io.raftkv.jepsen.sim.",
+            "io.raftkv.jepsen.selftest.",
             "io.raftkv.jepsen.run.",
             "io.raftkv.jepsen.report.",
             "io.raftkv.jepsen.workload.",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
@@ -68,8 +69,7 @@ class RealRunsTest {
 
     @Test
     void missedTimeLimitIsNoViolationOnASlowMachine() {
-        assertThat(search(test -> result(test, ProcessRecovery.LIMIT.dividedBy(2), LATE)))
-                .isEmpty();
+        assertThat(search(test -> result(test, Poll.LIMIT.dividedBy(2), LATE))).isEmpty();
 
         assertThat(lines.getFirst()).contains("unknown", "too slow", "no leader");
     }
@@ -86,7 +86,7 @@ class RealRunsTest {
     void wrongAnswerIsAViolationOnAnyMachine() {
         var wrong = new Finding("set", new Verdict.Invalid("lost"));
 
-        assertThat(search(test -> result(test, ProcessRecovery.LIMIT, wrong))).isNotEmpty();
+        assertThat(search(test -> result(test, Poll.LIMIT, wrong))).isNotEmpty();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.sim.invariant.LaggingMembers;
 import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.server.store.DamagedStoreException;

@@ -1,0 +1,331 @@
+package io.raftkv.jepsen.etcd;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.nemesis.Moment;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.net.NamespaceNetwork;
+import io.raftkv.jepsen.net.ProcessNetwork;
+import io.raftkv.jepsen.net.ProxyNetwork;
+import io.raftkv.jepsen.os.ClockControl;
+import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.Poll;
+import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.TempDirectory;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessOptions;
+import io.raftkv.jepsen.process.Program;
+import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.real.RunContext;
+import io.raftkv.jepsen.real.RunTimer;
+import io.raftkv.jepsen.real.ServerProcesses;
+import io.raftkv.jepsen.real.Target;
+import io.raftkv.jepsen.real.TargetFaults;
+import io.raftkv.jepsen.run.ClientProcess;
+import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.workload.Attempt;
+import io.raftkv.jepsen.workload.GrpcStore;
+import io.raftkv.jepsen.workload.JsonStore;
+import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.Workload;
+import io.raftkv.jepsen.workload.Workloads;
+import io.raftkv.raft.sim.Fault;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** Servers with etcd's flags and API. */
+public final class EtcdTarget implements Target {
+
+    private static final Duration BETWEEN_FINAL_READS = Duration.ofMillis(100);
+
+    /** The most servers that can join in addition to those at the start. */
+    private static final int NEWCOMERS = 2;
+
+    private final TestSpec spec;
+    private final Schedule schedule;
+    private final Consumer<String> progress;
+    private final TempDirectory temp;
+    private final AtomicBoolean keepsLogs;
+    private final List<ServerLocation> places;
+    private final ProcessNetwork network;
+    private final EtcdServers servers;
+    private final EtcdRecovery recovery;
+    private final MomentPoller moments;
+    private final RunTimer timer;
+    private final ClockControl clocks;
+    private final EtcdFaults faults;
+    private final Function<EtcdServers, Optional<Finding>> lastCheck;
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Workload workload;
+    private final Recorder recorder;
+    private final Queue<Step> missedMoments = new ConcurrentLinkedQueue<>();
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param onlyLogsOfViolation whether any other result leaves the directory for logs as it is
+     * @param lastCheck gets a cluster that has passed the other checks of its recovery, and may change it
+     */
+    public EtcdTarget(
+            RunContext run,
+            ProcessOptions options,
+            boolean onlyLogsOfViolation,
+            Function<EtcdServers, Optional<Finding>> lastCheck) {
+        this.spec = run.plan().spec();
+        this.schedule = run.plan().schedule();
+        this.progress = run.progress();
+        this.temp = run.temp();
+        this.timer = run.timer();
+        this.recorder = run.recorder();
+        this.lastCheck = lastCheck;
+        this.keepsLogs = new AtomicBoolean(!onlyLogsOfViolation);
+        if (options.logs() != null) {
+            temp.keepLogs(options.logs(), keepsLogs::get);
+        }
+        temp.atEnd(http::shutdownNow);
+        this.workload = Workloads.create(spec.workload());
+        boolean mayGrow = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.Members);
+        this.places = options.program() instanceof Program.Running(var endpoints)
+                ? ServerLocation.of(endpoints, temp)
+                : ServerLocation.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), temp);
+        this.network = networkOf(options);
+        temp.atEnd(network::close);
+        this.clocks = clocksOf(options);
+        var disks = disksOf(options.program());
+        this.servers = new EtcdServers(options, network, clocks, places, spec.nodes(), workload.rootPassword());
+        temp.atEnd(servers::close);
+        var service = new ProcessServiceFaults(servers, network, timer.executor());
+        temp.atEnd(service::endBadClients);
+        this.faults =
+                new EtcdFaults(servers, disks, new MembershipFaults(servers, network, options.program()), service);
+        this.recovery = new EtcdRecovery(servers);
+        this.moments = momentsOf(places);
+        temp.atEnd(moments::close);
+    }
+
+    private ProcessNetwork networkOf(ProcessOptions options) {
+        return switch (options.network()) {
+            case PROXY -> new ProxyNetwork(options.program(), places, temp.path());
+            case NAMESPACES -> new NamespaceNetwork(places, temp);
+        };
+    }
+
+    private ClockControl clocksOf(ProcessOptions options) {
+        return switch (options.clocks()) {
+            case SERVER -> new ServerClocks(options.program(), network, http);
+            case FAKETIME -> new FaketimeClocks();
+        };
+    }
+
+    private MomentPoller momentsOf(List<ServerLocation> places) {
+        return new MomentPoller(
+                places.stream()
+                        .map(place -> new StatusProbe(network.testerAddress(place), http))
+                        .toList(),
+                broken -> timer.failed("a fault could not wait for its moment: " + broken));
+    }
+
+    private SmallDisks disksOf(Program program) {
+        boolean areFilled = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.DiskFull);
+        return areFilled && SmallDisks.objection(program).isEmpty() ? SmallDisks.make(places, temp) : SmallDisks.NONE;
+    }
+
+    @Override
+    public String name() {
+        return "process";
+    }
+
+    @Override
+    public ServerProcesses servers() {
+        return servers;
+    }
+
+    @Override
+    public ProcessNetwork network() {
+        return network;
+    }
+
+    @Override
+    public ClockControl clocks() {
+        return clocks;
+    }
+
+    @Override
+    public TargetFaults faults() {
+        return faults;
+    }
+
+    @Override
+    public Verdict launch() {
+        for (Step step : schedule.steps()) {
+            if (step.fault() instanceof Fault.BadClients && workload.rootPassword() != null) {
+                throw new HarnessException(
+                        step.nemesis() + " cannot be done here: these clients have no user, and the workload "
+                                + spec.workload() + " enables authentication");
+            }
+        }
+        timer.reset();
+        if (servers.areOurs()) {
+            progress.accept("starting " + servers.ids().size() + " servers");
+            servers.startFounders();
+        }
+        progress.accept("waiting for a leader, " + Poll.LIMIT.toSeconds() + " s at most");
+        Verdict start = recovery.awaitFirstLeader();
+        if (start instanceof Verdict.Invalid(var explanation, var kinds, var events) && !servers.areOurs()) {
+            throw new HarnessException(explanation);
+        }
+        progress.accept(start.explanation());
+        if (start instanceof Verdict.Valid) {
+            servers.requireEmptyStore();
+        }
+        return start;
+    }
+
+    @Override
+    public Runnable client(int number, ClientProcess process, RandomGenerator random) {
+        return connect(number, process, random, places)::performNext;
+    }
+
+    @Override
+    public void cancelMoments() {
+        moments.close();
+    }
+
+    @Override
+    public void checkRecovery(List<Finding> findings) {
+        progress.accept(
+                "everything is healed; waiting until all members agree, " + Poll.LIMIT.toSeconds() + " s at most");
+        Verdict verdict = recovery.awaitAgreement();
+        findings.add(new Finding("recovery", verdict instanceof Verdict.Valid ? afterFinalReads(verdict) : verdict));
+        findings.add(new Finding("same state", recovery.sameState()));
+        if (findings.stream().allMatch(finding -> finding.verdict() instanceof Verdict.Valid)) {
+            lastCheck.apply(servers).ifPresent(last -> {
+                findings.removeIf(finding -> finding.check().equals(last.check()));
+                findings.add(last);
+            });
+        }
+
+        if (servers.program() instanceof Program.RaftKv) {
+            findings.add(new Finding(Finding.SERVERS, ServerLogs.withoutExceptions(places)));
+        }
+    }
+
+    @Override
+    public History history() {
+        return recorder.history();
+    }
+
+    @Override
+    public void judge(Verdict tested, List<Finding> findings) {
+        History history = history();
+        ServerTraces.writeFaults(temp.path(), timer.zero(), history);
+        findings.add(new Finding("test", tested));
+        progress.accept("checking " + history.operations().size() + " operations");
+        findings.add(Examination.checked(workload, history));
+    }
+
+    @Override
+    public void beforeTearDown(List<Finding> findings) {
+        keepsLogs.compareAndSet(
+                false, findings.stream().anyMatch(finding -> finding.verdict() instanceof Verdict.Invalid));
+    }
+
+    private Verdict afterFinalReads(Verdict recovered) {
+        // Removed servers do not count.
+        var reader = connect(
+                spec.clients(),
+                new ClientProcess(recorder, spec.clients(), Operations.processesPerRound(spec.clients())),
+                new SplittableRandom(spec.seed()),
+                servers.ids().stream().map(servers::place).toList());
+        for (Attempt read : workload.finalReads()) {
+            long end = System.nanoTime() + Poll.LIMIT.toNanos();
+            while (reader.attempt(read) != EventType.OK) {
+                Poll.pause(BETWEEN_FINAL_READS);
+                if (System.nanoTime() > end) {
+                    return new Verdict.Invalid("a final " + read.function() + " did not succeed within "
+                            + Poll.LIMIT.toSeconds() + " s, with every server running"
+                            + Examination.lastError(history()));
+                }
+            }
+        }
+        Verdict service = recovery.everyMemberServes();
+        return service instanceof Verdict.Valid ? recovered : service;
+    }
+
+    @Override
+    public void atMomentOf(Step step, Runnable injection) {
+        if (step.moment() == Moment.AT_ONCE) {
+            injection.run();
+            return;
+        }
+        moments.await(step.moment(), () -> timer.executor().execute(injection), () -> {
+            missedMoments.add(step);
+            progress.accept("'" + step + "' starts without its moment: no " + step.moment() + " within "
+                    + Moment.LONGEST_WAIT.toSeconds() + " s");
+            timer.executor().execute(injection);
+        });
+    }
+
+    private EtcdClient connect(int number, ClientProcess process, RandomGenerator random, List<ServerLocation> asked) {
+        List<Store> stores = asked.stream().map(place -> store(number, place)).toList();
+        return new EtcdClient(
+                number,
+                process,
+                workload,
+                random,
+                stores,
+                server -> servers.incarnation(asked.get(server).id()));
+    }
+
+    private Store store(int client, ServerLocation place) {
+        var timeout = Duration.ofNanos(EtcdClient.TIMEOUT_NANOS);
+        boolean isRaftKv = servers.program() instanceof Program.RaftKv;
+        var grpc = GrpcStore.over(channel(client, place), timeout, isRaftKv);
+        var address = network.clientAddress(client, place);
+        var url = URI.create("http://" + address.getHostString() + ":" + address.getPort());
+        return isRaftKv ? grpc.withFrontEnd(new JsonStore(http, url, timeout)) : grpc;
+    }
+
+    private ManagedChannel channel(int client, ServerLocation place) {
+        var address = network.clientAddress(client, place);
+        ManagedChannel channel = NettyChannelBuilder.forAddress(address)
+                .usePlaintext()
+                .disableServiceConfigLookUp()
+                .disableRetry()
+                .build();
+        temp.atEnd(channel::shutdownNow);
+        return channel;
+    }
+
+    @Override
+    public Finding faultFinding(Verdict effects) {
+        long waiting = schedule.steps().stream()
+                .filter(step -> step.moment() != Moment.AT_ONCE)
+                .count();
+        String missed = missedMoments.size() + " of " + waiting + " faults that waited for a moment started without it";
+        return new Finding(
+                "injection",
+                effects instanceof Verdict.Valid
+                        ? new Verdict.Valid("every fault could be injected; " + effects.explanation()
+                                + (waiting == 0 ? "" : "; " + missed))
+                        : effects);
+    }
+}

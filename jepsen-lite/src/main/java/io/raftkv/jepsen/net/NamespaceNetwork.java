@@ -1,0 +1,192 @@
+package io.raftkv.jepsen.net;
+
+import io.raftkv.jepsen.os.Launch;
+import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.Shell;
+import io.raftkv.jepsen.os.TempDirectory;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.LinkConditions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each server its own Linux network namespace, all connected to one bridge. A packet filter cuts a link at its
+ * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program. Clients have the
+ * address of the bridge, and reach all servers.
+ */
+public final class NamespaceNetwork implements ProcessNetwork {
+    /** These addresses exist only within the namespaces, so all runs can have the same. */
+    private static final String PREFIX = "10.213.0.";
+
+    private static final String FILTER = """
+            table inet jepsen {
+                counter dropped {}
+                chain input { type filter hook input priority 0; policy accept; }
+            }
+            """;
+    private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
+
+    private final List<ServerLocation> servers;
+    private final TempDirectory temp;
+    private final Namespaces namespaces;
+    private final String ip = Namespaces.tool("ip");
+    private final String nft = Namespaces.tool("nft");
+    private final Map<ServerLocation, List<String>> unheard = new HashMap<>();
+    private @Nullable Tunnel tunnel;
+    private long dropped;
+
+    /**
+     * Creates the namespaces. The temporary directory removes them at its end.
+     *
+     * @throws HarnessException if that is impossible; the message says what is missing
+     */
+    public NamespaceNetwork(List<ServerLocation> servers, TempDirectory temp) {
+        this.servers = servers;
+        this.temp = temp;
+        this.namespaces = Namespaces.open(temp);
+        configure(
+                null,
+                "link add bridge0 type bridge",
+                "address add " + PREFIX + "254/24 dev bridge0",
+                "link set bridge0 up");
+        try {
+            for (ServerLocation server : servers) {
+                add(server);
+            }
+            nameHosts();
+        } catch (IOException e) {
+            throw new HarnessException("cannot write to " + temp.path() + ": " + e, e);
+        }
+    }
+
+    private void add(ServerLocation server) throws IOException {
+        Path file = Files.createFile(namespace(server));
+        String outside = "to-" + server.name();
+        namespaces.administer(null, "", "unshare", "--net=" + file, "true");
+        namespaces.administer(
+                null, "", ip, "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", file.toString());
+        configure(null, "link set " + outside + " master bridge0 up");
+        configure(file, "address add " + host(server) + "/24 dev eth0", "link set eth0 up");
+        namespaces.administer(file, FILTER, nft, "-f", "-");
+    }
+
+    private void configure(@Nullable Path namespace, String... commands) {
+        namespaces.administer(namespace, "link set lo up\n" + String.join("\n", commands) + "\n", ip, "-batch", "-");
+    }
+
+    /** No name server can be reached, and many servers look up the name of their machine. */
+    private void nameHosts() throws IOException {
+        var lines = new ArrayList<>(List.of(ServerLocation.LOOPBACK + " localhost "
+                + Shell.run("uname", "-n").strip()));
+        servers.forEach(server -> lines.add(host(server) + " " + server.name()));
+        Path hosts = Files.write(temp.path().resolve("hosts"), lines);
+        if (Files.exists(Path.of("/etc/hosts"))) {
+            namespaces.administer(null, "", "mount", "--bind", hosts.toString(), "/etc/hosts");
+        }
+    }
+
+    private Path namespace(ServerLocation server) {
+        return temp.path().resolve(server.name() + ".net");
+    }
+
+    @Override
+    public String host(ServerLocation server) {
+        return PREFIX + server.id();
+    }
+
+    @Override
+    public String peerUrl(ServerLocation server) {
+        return "http://" + host(server) + ":" + server.peerPort();
+    }
+
+    @Override
+    public InetSocketAddress between(ServerLocation from, ServerLocation to, int port) {
+        return new InetSocketAddress(host(to), port);
+    }
+
+    /** All clients use the same address. */
+    @Override
+    public InetSocketAddress clientAddress(int client, ServerLocation server) {
+        return testerAddress(server);
+    }
+
+    @Override
+    public synchronized InetSocketAddress testerAddress(ServerLocation server, int port) {
+        if (tunnel == null) {
+            tunnel = new Tunnel(namespaces, temp);
+        }
+        return tunnel.to(new InetSocketAddress(host(server), port));
+    }
+
+    @Override
+    public Launch at(@Nullable ServerLocation server, Launch launch) {
+        return namespaces.inside(server == null ? null : namespace(server), launch);
+    }
+
+    @Override
+    public void cut(Set<Link> links) {
+        for (ServerLocation server : servers) {
+            var senders = links.stream()
+                    .filter(link -> link.to() == server.id())
+                    .map(link -> PREFIX + link.from())
+                    .sorted()
+                    .toList();
+            if (!senders.equals(unheard.getOrDefault(server, List.of()))) {
+                String rule = senders.isEmpty()
+                        ? ""
+                        : "add rule inet jepsen input ip saddr { " + String.join(", ", senders)
+                                + " } counter name dropped drop\n";
+                namespaces.administer(namespace(server), "flush chain inet jepsen input\n" + rule, nft, "-f", "-");
+                unheard.put(server, senders);
+            }
+        }
+    }
+
+    @Override
+    public boolean hasBlocked() {
+        long before = dropped;
+        dropped = 0;
+        for (ServerLocation server : unheard.keySet()) {
+            var count = PACKETS.matcher(namespaces.administer(namespace(server), "", nft, "list", "counters"));
+            dropped += count.find() ? Long.parseLong(count.group(1)) : 0;
+        }
+        return dropped > before;
+    }
+
+    @Override
+    public void setConditions(Function<Link, LinkConditions> conditions) {
+        // Links are either good or cut; see objection.
+    }
+
+    @Override
+    public void setClientFaults(List<Fault.ClientLinks> faults) {
+        // Links are either good or cut; see objectionToClientFaults.
+    }
+
+    @Override
+    public String objectionToClientFaults() {
+        return "all clients come from one address: use --network proxy";
+    }
+
+    @Override
+    public String objection(LinkConditions conditions) {
+        return "links between namespaces are good or cut: use --network proxy";
+    }
+
+    @Override
+    public void close() {
+        // The temporary directory removes everything that was created.
+    }
+}

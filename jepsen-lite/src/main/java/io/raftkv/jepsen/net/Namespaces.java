@@ -1,0 +1,221 @@
+package io.raftkv.jepsen.net;
+
+import io.raftkv.jepsen.os.Launch;
+import io.raftkv.jepsen.os.Shell;
+import io.raftkv.jepsen.os.TempDirectory;
+import io.raftkv.jepsen.os.TestedProcess;
+import io.raftkv.jepsen.process.HarnessException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Linux namespaces of one run, for processes, mounts and a network without a way out. They exist as long as one process
+ * waits for the end of its input from the tester. The kernel then kills all processes in them, and removes their devices.
+ */
+public final class Namespaces {
+    private static final Map<String, String> PACKAGES = new TreeMap<>(Map.of(
+            "unshare",
+            "util-linux",
+            "nsenter",
+            "util-linux",
+            "setsid",
+            "util-linux",
+            "ip",
+            "iproute2",
+            "nft",
+            "nftables"));
+
+    /** Where the permission to create namespaces comes from. */
+    private enum Privilege {
+        ROOT,
+        USER_NAMESPACE,
+        SUDO;
+
+        List<String> prefix() {
+            return this == SUDO ? Sudo.PREFIX : List.of();
+        }
+
+        List<String> create(String... command) {
+            return join(
+                    prefix(),
+                    List.of("setsid", "--wait", "unshare", "--net", "--pid", "--fork", "--mount-proc"),
+                    this == USER_NAMESPACE ? List.of("--user", "--map-root-user") : List.of(),
+                    List.of(command));
+        }
+    }
+
+    /** Asks for the version only when sudo is needed. */
+    private static final class Sudo {
+        private static final List<String> PREFIX = sudo(
+                Shell.run("sh", "-c", "sudo --version || true"), System.getenv().keySet());
+    }
+
+    /**
+     * The command that runs another one as root with these variables. sudo-rs has no {@code -E}, and the original sudo would
+     * write variables that are named to its log, with their values.
+     */
+    static List<String> sudo(String version, Collection<String> variables) {
+        return List.of(
+                "sudo", "-n", version.contains("sudo-rs") ? "--preserve-env=" + String.join(",", variables) : "-E");
+    }
+
+    /** The result of trying each privilege, once for each JVM. */
+    private static final class Permission {
+        private static final Permission FOUND = new Permission();
+
+        private @Nullable Privilege privilege;
+        private String objection = "";
+
+        Permission() {
+            if (!System.getProperty("os.name", "").equals("Linux")) {
+                objection = "this system has no network namespaces: use Linux, also in WSL or a virtual machine";
+                return;
+            }
+            var missing = PACKAGES.keySet().stream()
+                    .filter(name -> tool(name).equals(name))
+                    .toList();
+            if (!missing.isEmpty()) {
+                objection = "network namespaces need " + String.join(" and ", missing) + ": install "
+                        + missing.stream().map(PACKAGES::get).distinct().collect(Collectors.joining(" and "));
+                return;
+            }
+            var candidates = Shell.isRoot()
+                    ? List.of(Privilege.ROOT, Privilege.USER_NAMESPACE)
+                    : List.of(Privilege.USER_NAMESPACE, Privilege.SUDO);
+            var refusals = new ArrayList<String>();
+            for (Privilege candidate : candidates) {
+                try {
+                    Shell.runWith("", candidate.create(tool("nft"), "add", "table", "inet", "probe"));
+                    privilege = candidate;
+                    return;
+                } catch (HarnessException refused) {
+                    refusals.add(String.valueOf(refused.getMessage())
+                            .replaceAll("(?s)^.*?' failed: |^cannot run '.*?': |\n.*", ""));
+                }
+            }
+            objection = "network namespaces are not permitted (" + String.join("; ", refusals)
+                    + "): allow user namespaces, or sudo without a password, or start the container with --privileged";
+        }
+    }
+
+    private final Privilege privilege;
+    private final long holder;
+    private final String user = Shell.run("id", "-u").strip();
+    private final String group = Shell.run("id", "-g").strip();
+
+    private Namespaces(Privilege privilege, long holder) {
+        this.privilege = privilege;
+        this.holder = holder;
+    }
+
+    /** Why this user cannot have namespaces on this machine, and what to do; empty if that is possible. */
+    public static String objection() {
+        return Permission.FOUND.objection;
+    }
+
+    /**
+     * Creates the namespaces, until the end of the directory.
+     *
+     * @throws HarnessException if that is impossible
+     */
+    static Namespaces open(TempDirectory temp) {
+        Privilege privilege = Permission.FOUND.privilege;
+        if (privilege == null) {
+            throw new HarnessException(objection());
+        }
+        // The shell reaps orphans while it waits for cat.
+        var launch = Launch.of(privilege.create("sh", "-c", "echo ready; cat; exit"), Map.of());
+        Process process = TestedProcess.start(launch, builder -> builder.redirectErrorStream(true))
+                .process();
+        temp.atEnd(() -> end(process));
+        try {
+            var output = process.inputReader(StandardCharsets.UTF_8);
+            var before = output.lines().takeWhile(line -> !line.equals("ready")).toList(); // sudo may warn
+            ProcessHandle inside = process.descendants()
+                    .filter(each -> each.children().findAny().isEmpty())
+                    .findFirst()
+                    .or(() -> process.descendants().reduce((parent, child) -> child))
+                    .orElseThrow(() -> new HarnessException("cannot create namespaces: " + String.join("; ", before)));
+            return new Namespaces(privilege, inside.pid());
+        } catch (UncheckedIOException e) {
+            throw new HarnessException("cannot create namespaces: " + e.getMessage(), e);
+        }
+    }
+
+    private static void end(Process holder) {
+        try {
+            holder.getOutputStream().close();
+            holder.waitFor(10, TimeUnit.SECONDS);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot end the namespaces", e);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The path of a program for administrators, which other users do not have on their path; its name if it is missing. */
+    static String tool(String name) {
+        return Shell.find(name, "/usr/sbin:/sbin").map(Path::toString).orElse(name);
+    }
+
+    /**
+     * Runs a command with all permissions, and returns its output.
+     *
+     * @param network the file to which another network namespace is bound; null for the first one
+     */
+    String administer(@Nullable Path network, String input, String... command) {
+        return Shell.runWith(input, join(enter(network), List.of(command)));
+    }
+
+    /** The same launch inside, as the tester's user. {@code network} is as in {@link #administer}. */
+    Launch inside(@Nullable Path network, Launch launch) {
+        List<String> asUser = switch (privilege) {
+            case ROOT -> List.of();
+            case USER_NAMESPACE -> List.of("unshare", "--user", "--map-user=" + user, "--map-group=" + group);
+            case SUDO -> List.of("setpriv", "--reuid=" + user, "--regid=" + group, "--init-groups");
+        };
+        // The variables are not meant for the wrappers, and sudo would remove some.
+        var variables = new TreeMap<String, String>();
+        for (String name : List.of("PATH", "HOME", "USER", "LD_LIBRARY_PATH", "PYTHONPATH")) {
+            Optional.ofNullable(System.getenv(name)).ifPresent(value -> variables.put(name, value));
+        }
+        variables.putAll(launch.environment());
+        var command = join(
+                enter(network),
+                asUser,
+                List.of("setsid", "--fork", "--wait", "env", "--chdir=" + launch.directory()),
+                variables.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + each.getValue())
+                        .toList(),
+                launch.command());
+        return new Launch(command, Map.of(), launch.directory(), true);
+    }
+
+    private List<String> enter(@Nullable Path network) {
+        return join(
+                privilege.prefix(),
+                List.of("nsenter", "--target=" + holder, "--mount", "--pid"),
+                List.of(network == null ? "--net" : "--net=/proc/" + holder + "/root" + network),
+                privilege == Privilege.USER_NAMESPACE ? List.of("--user", "--preserve-credentials") : List.of());
+    }
+
+    @SafeVarargs
+    private static List<String> join(List<String>... parts) {
+        var all = new ArrayList<String>();
+        for (List<String> part : parts) {
+            all.addAll(part);
+        }
+        return all;
+    }
+}

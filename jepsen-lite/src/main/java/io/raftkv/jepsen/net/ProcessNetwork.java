@@ -1,0 +1,79 @@
+package io.raftkv.jepsen.net;
+
+import io.raftkv.jepsen.os.Launch;
+import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.LinkConditions;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The connections between servers and clients, and their faults. For one thread at a time. */
+public interface ProcessNetwork extends AutoCloseable {
+
+    /** The address of this machine on which a server listens. */
+    String host(ServerLocation server);
+
+    /** The URL by which the other servers reach a server and know it as a member. */
+    String peerUrl(ServerLocation server);
+
+    /** The address at which a client reaches a server. Clients are numbered from 0. */
+    InetSocketAddress clientAddress(int client, ServerLocation server);
+
+    /** The address at which the tester itself reaches a port of a server, whatever faults are in force. */
+    InetSocketAddress testerAddress(ServerLocation server, int port);
+
+    /** The same for the port of etcd's API. */
+    default InetSocketAddress testerAddress(ServerLocation server) {
+        return testerAddress(server, server.clientPort());
+    }
+
+    /** The address at which one server must reach a port of another one, so that the faults of their link apply. */
+    InetSocketAddress between(ServerLocation from, ServerLocation to, int port);
+
+    /** The same launch on the machine of a server; with null, where clients are. Any thread may call this. */
+    default Launch at(@Nullable ServerLocation server, Launch launch) {
+        return launch;
+    }
+
+    /** JVM flags with which a server finds the others; may be empty. */
+    default List<String> jvmFlags(ServerLocation server) {
+        return List.of();
+    }
+
+    /** Cuts exactly these links and restores all others. */
+    void cut(Set<Link> links);
+
+    /** Whether cuts have stopped any traffic since the last call. Must be asked before they are healed. */
+    boolean hasBlocked();
+
+    /** Whether links with bad conditions have had a connection since the last call. Must be asked before conditions change. */
+    default boolean hasDegraded() {
+        return false;
+    }
+
+    /** Gives each link between servers its conditions. */
+    void setConditions(Function<Link, LinkConditions> conditions);
+
+    /** Delays or loses messages between clients and servers as these faults say, and makes all other links of clients good. */
+    void setClientFaults(List<Fault.ClientLinks> faults);
+
+    /** The reason why links of clients cannot be made bad; empty if they can. */
+    default String objectionToClientFaults() {
+        return "";
+    }
+
+    /** The reason why links cannot be cut; empty if they can. */
+    default String objectionToCuts() {
+        return "";
+    }
+
+    /** The reason why links cannot have these {@code conditions}; empty if they can. */
+    String objection(LinkConditions conditions);
+
+    @Override
+    void close();
+}

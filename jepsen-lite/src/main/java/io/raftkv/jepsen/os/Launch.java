@@ -1,0 +1,32 @@
+package io.raftkv.jepsen.os;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * How a process is started.
+ *
+ * @param environment variables in addition to those of the tester
+ * @param isWrapped whether the command begins with programs that enter a namespace, of which {@code setsid} is the last to wait
+ */
+public record Launch(List<String> command, Map<String, String> environment, Path directory, boolean isWrapped) {
+
+    /** In the tester's directory. */
+    public static Launch of(List<String> command, Map<String, String> environment) {
+        return new Launch(command, environment, Path.of("").toAbsolutePath(), false);
+    }
+
+    /** A builder without the variables that would configure a server behind the tester's back. */
+    ProcessBuilder builder() {
+        var builder = new ProcessBuilder(command).directory(directory.toFile());
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("RAFTKV_")
+                        || name.startsWith("ETCD_")
+                        || name.equals("JAVA_TOOL_OPTIONS")
+                        || name.equals("JDK_JAVA_OPTIONS"));
+        builder.environment().putAll(environment);
+        return builder;
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftkv.jepsen.os;
+
+import io.raftkv.jepsen.process.HarnessException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The process of a server or a client, running or ended. Signals reach all processes that it has started.
+ *
+ * @param isWrapped see {@link Launch}
+ */
+public record TestedProcess(Process process, boolean isWrapped) {
+    private static final int SECONDS_TO_END = 10;
+    private static final long BETWEEN_LOOKS_NANOS = 2_000_000;
+
+    /** An orphan that nobody reaps counts as alive for ever, although it holds nothing. */
+    private static final long ORPHAN_PATIENCE_NANOS = 2_000_000_000L;
+
+    /**
+     * Starts the process without waiting for it.
+     *
+     * @param log file to which its output is appended
+     */
+    public static TestedProcess start(List<String> command, Map<String, String> environment, Path log) {
+        return start(Launch.of(command, environment), log);
+    }
+
+    public static TestedProcess start(Launch launch, Path log) {
+        return start(
+                launch,
+                builder -> builder.redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
+    }
+
+    /** The same with other places for the output. */
+    public static TestedProcess start(Launch launch, UnaryOperator<ProcessBuilder> redirect) {
+        try {
+            return new TestedProcess(redirect.apply(launch.builder()).start(), launch.isWrapped());
+        } catch (IOException e) {
+            throw new HarnessException("cannot start '" + launch.command().getFirst() + "': " + e.getMessage(), e);
+        }
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** The exit code of a process that has ended. */
+    public int exitCode() {
+        return process.exitValue();
+    }
+
+    /** Sends SIGKILL and waits for the end. */
+    public void kill() {
+        List<ProcessHandle> own = own();
+        signalGroup("KILL", own);
+        own.forEach(ProcessHandle::destroyForcibly);
+        try {
+            if (!process.waitFor(SECONDS_TO_END, TimeUnit.SECONDS)) {
+                throw new HarnessException("process " + process.pid() + " survives SIGKILL");
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        long end = System.nanoTime() + ORPHAN_PATIENCE_NANOS;
+        while (own.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
+        }
+    }
+
+    /** Sends SIGSTOP, which pauses the process with its connections open. */
+    public void pause() {
+        signal("STOP");
+    }
+
+    /**
+     * Starts a shell that sends SIGCONT when its input ends, which means that the tester is gone. A paused server could
+     * not notice that. The caller must kill the shell in the end.
+     */
+    public TestedProcess resumeIfTesterDies() {
+        return start(
+                Launch.of(List.of("sh", "-c", "read -r line; kill -s CONT " + ids()), Map.of()), builder -> builder);
+    }
+
+    private String ids() {
+        return own().stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+    }
+
+    /** Sends SIGCONT. */
+    public void resume() {
+        signal("CONT");
+    }
+
+    /** Behind the wrappers, the program has a process group of its own, in which its orphans stay. */
+    private void signalGroup(String name, List<ProcessHandle> own) {
+        if (isWrapped && !own.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            Shell.run("sh", "-c", "kill -s " + name + " -- -" + own.getFirst().pid() + "; true");
+        }
+    }
+
+    private void signal(String name) {
+        signalGroup(name, own());
+        String ids = ids();
+        if (!ids.isEmpty()) {
+            // One of them may have ended in the meantime.
+            Shell.run("sh", "-c", "for id in " + ids + "; do kill -s " + name + " $id || ! kill -s 0 $id; done");
+        }
+    }
+
+    /** The living processes of the program itself, parents first. Wrappers may belong to root, and would pass a pause on. */
+    List<ProcessHandle> own() {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_TO_END);
+        while (process.isAlive() && System.nanoTime() - end < 0) {
+            var all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .toList();
+            List<ProcessHandle> own = !isWrapped
+                    ? all
+                    : all.stream()
+                            .filter(each -> nameOf(each).equals("setsid"))
+                            .limit(1)
+                            .flatMap(ProcessHandle::descendants)
+                            .toList();
+            if (!own.isEmpty()) {
+                return own;
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS); // the wrappers are just starting or ending
+        }
+        return List.of();
+    }
+
+    private static String nameOf(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc", Long.toString(process.pid()), "comm"))
+                    .strip();
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.raftkv.jepsen.os;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The latest lines that some processes have printed, each with the time at which the tester has read it. Thread-safe. */
+public final class TimedLog {
+    private static final int MAX_CHARACTERS = 8 << 20;
+    private static final int LONGEST_LINE = 4_000;
+
+    /** What the wrapper says when the tester kills a process in a namespace. */
+    private static final Pattern OF_WRAPPER = Pattern.compile("setsid: child \\d+ did not exit normally.*");
+
+    private record Line(long nanos, String text) {}
+
+    private final Deque<Line> lines = new ArrayDeque<>();
+    private long characters;
+
+    /** Adds all lines of a stream in the background, each after a prefix. The thread ends with the stream. */
+    public Thread follow(InputStream output, String prefix, Consumer<String> listener) {
+        return Thread.ofPlatform().name("log").daemon().start(() -> {
+            try (var reader = new BufferedReader(new InputStreamReader(output, StandardCharsets.UTF_8))) {
+                for (String line = readLine(reader, LONGEST_LINE);
+                        line != null;
+                        line = readLine(reader, LONGEST_LINE)) {
+                    if (!line.isBlank() && !OF_WRAPPER.matcher(line).matches()) {
+                        add(prefix + line);
+                        listener.accept(line);
+                    }
+                }
+            } catch (IOException ended) {
+                // The process was killed.
+            }
+        });
+    }
+
+    /** The next line, or its next {@code most} characters; null at the end. */
+    public static @Nullable String readLine(Reader reader, int most) throws IOException {
+        var line = new StringBuilder();
+        while (line.length() < most) {
+            int next = reader.read();
+            if (next == '\n' || next < 0) {
+                return next < 0 && line.isEmpty() ? null : line.toString().stripTrailing();
+            }
+            line.append((char) next);
+        }
+        return line.toString();
+    }
+
+    /** Control characters are replaced, because the lines may reach a terminal. */
+    public synchronized void add(String text) {
+        String plain = text.replaceAll("\\e\\[[\\d;]*m", "").replaceAll("[\\p{Cc}\\u2028\\u2029&&[^\\t]]", "?");
+        lines.add(new Line(System.nanoTime(), plain));
+        characters += plain.length() + 50;
+        while (characters > MAX_CHARACTERS) {
+            characters -= lines.remove().text().length() + 50;
+        }
+    }
+
+    /** The last lines, each after a line break and an indentation. */
+    public synchronized String end(int count) {
+        return lines.stream()
+                .skip(Math.max(0, lines.size() - count))
+                .map(line -> "\n  "
+                        + line.text().substring(0, Math.min(300, line.text().length())))
+                .collect(Collectors.joining());
+    }
+
+    /** All lines, each after its seconds since {@code zeroNanos}, as {@code LogTimeline} reads them. */
+    public synchronized String text(long zeroNanos) {
+        return lines.stream()
+                .map(line -> String.format(Locale.ROOT, "%9.3f s  %s\n", (line.nanos() - zeroNanos) / 1e9, line.text()))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,258 @@
+package io.raftkv.jepsen.real;
+
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.net.ProcessNetwork;
+import io.raftkv.jepsen.os.ClockControl;
+import io.raftkv.jepsen.run.ActiveFaults;
+import io.raftkv.raft.sim.Cluster;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Target;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/**
+ * Injects the faults of a schedule into real servers. Everything runs on the executor's only thread. Failures that
+ * happen later than the injection itself go to {@code onFailure}.
+ */
+public final class ProcessNemesis {
+
+    private static final String ONLY_SIMULATED = "real disks cannot do this on demand: use --world sim";
+    private static final long STANDS_STILL = -1_000_000;
+
+    private final ServerProcesses servers;
+    private final ProcessNetwork network;
+    private final ClockControl clocks;
+    private final TargetFaults own;
+    private final ScheduledExecutorService executor;
+    private final Consumer<RuntimeException> onFailure;
+    private final ActiveFaults active;
+    private final Map<ActiveFaults.Cut, ScheduledFuture<?>> flapping = new HashMap<>();
+    private final Map<Long, ScheduledFuture<?>> strobing = new HashMap<>();
+
+    public ProcessNemesis(
+            ServerProcesses servers,
+            ProcessNetwork network,
+            ClockControl clocks,
+            TargetFaults own,
+            ScheduledExecutorService executor,
+            Consumer<RuntimeException> onFailure) {
+        this.servers = servers;
+        this.network = network;
+        this.clocks = clocks;
+        this.own = own;
+        this.executor = executor;
+        this.onFailure = onFailure;
+        this.active = new ActiveFaults(servers, System::nanoTime);
+    }
+
+    /** The reason why a fault is impossible with these processes; empty if it is possible. */
+    String objection(Fault fault) {
+        String objection = own.objection(fault);
+        if (!objection.isEmpty()) {
+            return objection;
+        }
+        return switch (fault) {
+            case Fault.OfKeyspaces any -> "faults of keyspaces need --world sim";
+            case Fault.PowerLoss loss -> "a killed process loses none of its writes: use kill, or --world sim";
+            case Fault.Links(var conditions) -> network.objection(conditions);
+            case Fault.OneLink(var link, var conditions) -> network.objection(conditions);
+            case Fault.ClockDrift drift -> clocks.objection();
+            case Fault.ClockJump jump -> clocks.objection();
+            case Fault.ClockFreeze freeze -> clocks.objection();
+            case Fault.ClockStrobe strobe -> clocks.objection();
+            case Fault.DiskSlow slow -> ONLY_SIMULATED;
+            case Fault.DiskError error -> ONLY_SIMULATED;
+            case Fault.DiskErrorOnce error -> ONLY_SIMULATED;
+            case Fault.DiskLie lie -> ONLY_SIMULATED;
+            case Fault.TornWrite torn -> ONLY_SIMULATED;
+            case Fault.SnapshotNow now -> "real servers decide themselves when to create snapshots: use --world sim";
+            case Fault.ClientLinks links -> network.objectionToClientFaults();
+            case Fault.Partition partition -> network.objectionToCuts();
+            case Fault.Flapping flaps -> network.objectionToCuts();
+            default -> "";
+        };
+    }
+
+    /** Carries out a step now. {@code onHit} gets the name of a nemesis whose fault hits something, perhaps later and on any thread. */
+    public void inject(Step step, Consumer<String> onHit) {
+        for (Step due : active.apply(step)) {
+            Runnable hit = due.canStrike() ? () -> onHit.accept(due.nemesis()) : () -> {};
+            if (inject(due.fault(), hit)) {
+                hit.run();
+            }
+        }
+    }
+
+    /** Returns whether the fault hit anything. A fault that hits only later runs {@code onLateHit} then. */
+    private boolean inject(Fault fault, Runnable onLateHit) {
+        return switch (fault) {
+            case Fault.Kill(var target) -> each(target, servers::kill);
+            case Fault.Restart(var target) -> each(target, id -> done(() -> servers.restart(id)));
+            case Fault.Pause(var target) -> each(target, servers::pause);
+            case Fault.Resume(var target) -> each(target, id -> done(() -> servers.resume(id)));
+            case Fault.Partition partition -> cutLinks();
+            case Fault.Flapping flaps -> cutLinks();
+            case Fault.Links links -> done(this::updateLinks);
+            case Fault.OneLink link -> done(this::updateLinks);
+            case Fault.HealNetwork() -> done(this::updateLinks);
+            case Fault.ClientLinks links -> done(this::updateClientLinks);
+            case Fault.HealClients() -> done(this::updateClientLinks);
+            case Fault.ClockDrift(var target, var parts) ->
+                setClocks(target, id -> clocks.drift(servers.place(id), parts));
+            case Fault.ClockJump(var target, var by) -> setClocks(target, id -> clocks.jump(servers.place(id), by));
+            case Fault.ClockFreeze(var target) ->
+                setClocks(target, id -> clocks.drift(servers.place(id), STANDS_STILL));
+            case Fault.ClockStrobe(var target, var by, var every) ->
+                setClocks(target, id -> done(() -> strobe(id, by, every)));
+            case Fault.HealClock(var target) -> healClocks(target);
+            default -> own.inject(fault, onLateHit);
+        };
+    }
+
+    /**
+     * Describes what the clocks really do after a fault, as far as the fault does not say it; empty after a fault that
+     * concerns no clock.
+     */
+    List<String> clocksAfter(Fault fault) {
+        return ProcessNemesis.isOfClocks(fault) || fault instanceof Fault.HealClock
+                ? servers.ids().stream()
+                        .map(this::clockOf)
+                        .filter(reading -> !reading.isEmpty())
+                        .toList()
+                : List.of();
+    }
+
+    private String clockOf(long id) {
+        String reading = clocks.reading(servers.place(id));
+        return reading.isEmpty() || clocks.isObeyedBy(servers.table().processesOf(id))
+                ? reading
+                : "S" + id + " does not count: the server does not run, or one of its processes ignores libfaketime";
+    }
+
+    private boolean setClocks(Target target, LongPredicate set) {
+        // The check can be slow, so it must not come between two servers.
+        var changed = new ArrayList<Long>();
+        each(target, id -> set.test(id) && changed.add(id));
+        return changed.stream().anyMatch(id -> clocks.isObeyedBy(servers.table().processesOf(id)));
+    }
+
+    /** Heals everything: links, clocks and disks work, and every server runs. */
+    void healAll() {
+        active.clear();
+        updateLinks();
+        updateClientLinks();
+        own.healAll();
+        for (long id : servers.ids()) {
+            servers.resume(id);
+        }
+        healClocks(Target.Group.ALL);
+        servers.ids().forEach(servers::restart);
+    }
+
+    private boolean each(Target target, LongPredicate what) {
+        return each(servers, target, what);
+    }
+
+    /** Does something to each server of a target, and returns whether that has hit any. */
+    public static boolean each(Cluster servers, Target target, LongPredicate what) {
+        boolean isHit = false;
+        for (long id : target.in(servers)) {
+            isHit |= what.test(id);
+        }
+        return isHit;
+    }
+
+    /** Does something that always hits. */
+    public static boolean done(Runnable what) {
+        what.run();
+        return true;
+    }
+
+    /** Returns whether the latest partition cuts any link. */
+    private boolean cutLinks() {
+        updateLinks();
+        return !active.cuts().getLast().links().isEmpty();
+    }
+
+    private void updateLinks() {
+        Runnable cut = () -> network.cut(active.cutLinks());
+        flapping.forEach((links, timer) -> {
+            if (!active.cuts().contains(links)) {
+                timer.cancel(false);
+            }
+        });
+        flapping.keySet().retainAll(active.cuts());
+        active.cuts().stream()
+                .filter(links -> links.every().isPositive())
+                .forEach(links -> flapping.computeIfAbsent(links, absent -> again(links.every(), cut)));
+        cut.run();
+        network.setConditions(active::worstConditions);
+    }
+
+    private void updateClientLinks() {
+        network.setClientFaults(active.of(Fault.ClientLinks.class).stream()
+                .map(step -> (Fault.ClientLinks) step.fault())
+                .toList());
+    }
+
+    private boolean healClocks(Target target) {
+        for (long id : target.in(servers)) {
+            endStrobe(id);
+            clocks.heal(servers.place(id));
+        }
+        // No target names a server that has been removed.
+        List.copyOf(strobing.keySet()).stream()
+                .filter(id -> !servers.ids().contains(id))
+                .forEach(this::endStrobe);
+        return true;
+    }
+
+    private void strobe(long id, Duration by, Duration every) {
+        endStrobe(id);
+        var turn = new Object() {
+            private boolean isBack;
+        };
+        strobing.put(id, again(every, () -> {
+            clocks.jump(servers.place(id), turn.isBack ? by.negated() : by);
+            turn.isBack = !turn.isBack;
+        }));
+    }
+
+    private void endStrobe(long id) {
+        ScheduledFuture<?> timer = strobing.remove(id);
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    /** Repeats an action until it fails, and reports the failure, which an executor would not. */
+    private ScheduledFuture<?> again(Duration every, Runnable turn) {
+        return executor.scheduleAtFixedRate(
+                () -> {
+                    try {
+                        turn.run();
+                    } catch (RuntimeException broken) {
+                        onFailure.accept(broken);
+                        throw broken;
+                    }
+                },
+                0,
+                every.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    public static boolean isOfClocks(Fault fault) {
+        return fault instanceof Fault.ClockDrift
+                || fault instanceof Fault.ClockJump
+                || fault instanceof Fault.ClockFreeze
+                || fault instanceof Fault.ClockStrobe;
+    }
+}

@@ -1,0 +1,131 @@
+package io.raftkv.jepsen.real;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.os.TestedProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The processes of the servers of one run: which run, which are paused, and which have ended by themselves. Thread-safe. */
+public final class ProcessTable implements AutoCloseable {
+
+    /** Decides what it means that a server has ended although the tester did not kill it. */
+    public interface ExitRule {
+        /** Describes the crash; empty if the exit was expected. */
+        Optional<String> crashOf(long id, int exitCode);
+    }
+
+    /** A server that cannot start crashes at each attempt. */
+    private static final int MAX_SHOWN = 3;
+
+    private final ExitRule exitRule;
+    private final Map<Long, List<TestedProcess>> running = new ConcurrentSkipListMap<>();
+    private final Set<Long> paused = ConcurrentHashMap.newKeySet();
+    private final List<String> crashes = new ArrayList<>();
+    private boolean isClosed;
+
+    public ProcessTable(ExitRule exitRule) {
+        this.exitRule = exitRule;
+    }
+
+    /** Starts a process of a server, unless the table is closed. The processes of one server end together. */
+    public synchronized void start(long id, Supplier<TestedProcess> launch) {
+        if (!isClosed) {
+            TestedProcess process = launch.get();
+            running.computeIfAbsent(id, none -> new CopyOnWriteArrayList<>()).add(process);
+        }
+    }
+
+    /** Whether the processes of a server exist, even if they are paused. */
+    public synchronized boolean isRunning(long id) {
+        recordExits();
+        return running.containsKey(id);
+    }
+
+    /** The servers that have been started, and are neither killed nor paused. */
+    public List<Long> active() {
+        return running.keySet().stream().filter(id -> !paused.contains(id)).toList();
+    }
+
+    /** The processes of a server; none if it does not run. */
+    public List<TestedProcess> processesOf(long id) {
+        return running.getOrDefault(id, List.of());
+    }
+
+    /** Returns whether the server was running. */
+    public synchronized boolean kill(long id) {
+        boolean wasRunning = isRunning(id);
+        stop(id);
+        return wasRunning;
+    }
+
+    /** Returns whether the server was running, and not paused. If so, {@code beforeSignal} has run. */
+    public synchronized boolean pause(long id, Runnable beforeSignal) {
+        if (!isRunning(id) || !paused.add(id)) {
+            return false;
+        }
+        beforeSignal.run();
+        processesOf(id).forEach(TestedProcess::pause);
+        return true;
+    }
+
+    /** Does nothing unless the server is paused. */
+    public synchronized void resume(long id, Runnable beforeSignal) {
+        if (paused.remove(id)) {
+            beforeSignal.run();
+            processesOf(id).forEach(TestedProcess::resume);
+        }
+    }
+
+    /** Whether a server is paused or about to be, and not about to resume. Does not block. */
+    public boolean isPaused(long id) {
+        return paused.contains(id);
+    }
+
+    /** Describes each unexpected exit so far. */
+    public synchronized List<String> crashes() {
+        recordExits();
+        return List.copyOf(crashes);
+    }
+
+    /** A violation if any server has crashed. */
+    synchronized Verdict verdict() {
+        return crashes().isEmpty()
+                ? new Verdict.Valid("no server ended by itself")
+                : new Verdict.Invalid(
+                        crashes.stream().distinct().limit(MAX_SHOWN).collect(Collectors.joining("\n"))
+                                + (crashes.size() > 1 ? "\n" + crashes.size() + " crashes in all" : ""));
+    }
+
+    private void recordExits() {
+        running.forEach((id, processes) -> processes.stream()
+                .filter(process -> !process.isAlive())
+                .findFirst()
+                .ifPresent(ended -> recordExit(id, ended.exitCode())));
+    }
+
+    private void recordExit(long id, int exitCode) {
+        stop(id);
+        exitRule.crashOf(id, exitCode).ifPresent(crashes::add);
+    }
+
+    private void stop(long id) {
+        List<TestedProcess> processes = processesOf(id);
+        running.remove(id);
+        paused.remove(id);
+        processes.forEach(TestedProcess::kill);
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        running.keySet().forEach(this::stop);
+    }
+}

@@ -1,0 +1,200 @@
+package io.raftkv.jepsen.real;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.os.StaleDirectories;
+import io.raftkv.jepsen.os.TempDirectory;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.report.MessageRow;
+import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.run.ClientProcess;
+import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One run with servers as processes, in real time. */
+public final class RealRun implements World, Retelling {
+
+    private final Plan plan;
+    private final RunContext context;
+    private final RunTimer timer;
+    private final Target target;
+    private final ProcessNemesis nemesis;
+    private final FaultEffects effects;
+    private final ClientThreads threads = new ClientThreads();
+    private final List<ClientProcess> clients = new ArrayList<>();
+
+    private RealRun(RunContext context, Target target) {
+        this.plan = context.plan();
+        this.context = context;
+        this.timer = context.timer();
+        this.target = target;
+        this.nemesis = new ProcessNemesis(
+                target.servers(),
+                target.network(),
+                target.clocks(),
+                target.faults(),
+                timer.executor(),
+                timer::failedLater);
+        this.effects = new FaultEffects(target.network());
+        context.temp().atEnd(timer.executor()::shutdownNow);
+        context.temp().atEnd(threads::stop);
+    }
+
+    /**
+     * The world for one run, which holds ports and files until its {@link #tearDown}.
+     *
+     * @throws HarnessException if the run is impossible
+     */
+    public static RealRun open(Plan plan, Consumer<String> progress, Function<RunContext, Target> target) {
+        StaleDirectories.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
+        var temp = TempDirectory.open();
+        try {
+            var timer = new RunTimer();
+            var context = new RunContext(plan, temp, timer, new Recorder(timer::now), progress);
+            return new RealRun(context, target.apply(context));
+        } catch (RuntimeException | Error failed) {
+            temp.close();
+            throw failed;
+        }
+    }
+
+    @Override
+    public String name() {
+        return target.name();
+    }
+
+    @Override
+    public Plan plan() {
+        return plan;
+    }
+
+    /** Why a schedule is impossible with these servers; empty if it is possible. */
+    public Optional<String> whyImpossible(Schedule schedule) {
+        for (Step step : schedule.steps()) {
+            String reason = nemesis.objection(step.fault());
+            if (!reason.isEmpty()) {
+                return Optional.of(step.nemesis() + " cannot be done here: " + reason);
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean setUp(List<Finding> findings) {
+        whyImpossible(plan.schedule()).ifPresent(reason -> {
+            throw new HarnessException(reason);
+        });
+        if (target.launch() instanceof Verdict.Invalid failed) {
+            findings.add(new Finding("start", failed));
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public void runClientsAndFaults() {
+        TestSpec spec = plan.spec();
+        timer.start(plan.schedule(), step -> target.atMomentOf(step, () -> inject(step)));
+        for (int number = 0; number < spec.clients(); number++) {
+            var process = new ClientProcess(context.recorder(), number, Operations.processesPerRound(spec.clients()));
+            var random = new SplittableRandom(spec.seed() * 1_000_003 + number);
+            clients.add(process);
+            threads.repeat(spec.rate() / (double) spec.clients(), random, target.client(number, process, random));
+        }
+        RunTimer.letPass(
+                spec.time(),
+                () -> clients.stream().mapToLong(ClientProcess::began).sum(),
+                line -> {
+                    threads.throwFailure();
+                    context.progress().accept(line);
+                });
+    }
+
+    private void inject(Step step) {
+        try {
+            effects.count(step, onHit -> {
+                context.recorder().fault(step);
+                nemesis.inject(step, onHit);
+            });
+            nemesis.clocksAfter(step.fault())
+                    .forEach(reading -> context.recorder().observed("clock", reading));
+        } catch (RuntimeException broken) {
+            timer.failed("the fault '" + step.fault().text() + "' could not be injected: " + broken.getMessage());
+        }
+    }
+
+    @Override
+    public void heal() {
+        target.cancelMoments();
+        timer.await(() -> {
+            effects.countTraffic();
+            nemesis.healAll();
+            context.recorder().healed();
+        });
+        threads.stop();
+        threads.join();
+    }
+
+    @Override
+    public void checkRecovery(List<Finding> findings) {
+        target.checkRecovery(findings);
+        findings.add(new Finding("processes", target.servers().table().verdict()));
+        findings.add(target.faultFinding(timer.verdict(faultSummary())));
+    }
+
+    /** Says how many faults of each kind took effect. */
+    public String faultSummary() {
+        return effects.summary();
+    }
+
+    @Override
+    public History history() {
+        return target.history();
+    }
+
+    @Override
+    public boolean hasStruck(String name) {
+        return effects.tookEffect(name);
+    }
+
+    @Override
+    public long idleClients() {
+        return clients.stream().filter(client -> client.began() == 0).count();
+    }
+
+    @Override
+    public void judge(Verdict tested, List<Finding> findings) {
+        target.judge(tested, findings);
+    }
+
+    @Override
+    public void tearDown(List<Finding> findings) {
+        target.beforeTearDown(findings);
+        context.temp().close();
+    }
+
+    /** The tester does not understand the messages of real servers. */
+    @Override
+    public List<MessageRow> rows(long from, long to) {
+        return List.of();
+    }
+
+    @Override
+    public Map<String, String> logs() {
+        return target.logs();
+    }
+}

@@ -1,0 +1,95 @@
+package io.raftkv.jepsen.real;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.os.Poll;
+import io.raftkv.jepsen.process.HarnessException;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Real time in a run with processes: the thread on which faults happen when they are due, and the waits of the run. */
+public final class RunTimer {
+    private static final Duration TIME_TO_SPEAK = Duration.ofSeconds(10);
+
+    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("nemesis").daemon().factory());
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private volatile long zero = System.nanoTime();
+
+    /** The time of the history, in nanoseconds. */
+    public long now() {
+        return System.nanoTime() - zero;
+    }
+
+    /** The value of {@link System#nanoTime} at which the time of the history was 0. */
+    public long zero() {
+        return zero;
+    }
+
+    /** Makes the present moment the time 0. Only before the first event. */
+    public void reset() {
+        zero = System.nanoTime();
+    }
+
+    /** The thread of the faults. The run must shut it down. */
+    public ScheduledExecutorService executor() {
+        return executor;
+    }
+
+    /** Passes each step to an action at its time, counted from now. */
+    void start(Schedule schedule, Consumer<Step> action) {
+        for (Step step : schedule.steps()) {
+            var unused = executor.schedule(() -> action.accept(step), step.at().toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    public void failed(String what) {
+        failures.add(what);
+    }
+
+    void failedLater(RuntimeException broken) {
+        failed("a fault failed after its injection: " + broken.getMessage());
+    }
+
+    /** Unknown if any fault has failed. */
+    Verdict verdict(String ifNoneFailed) {
+        return failures.isEmpty() ? new Verdict.Valid(ifNoneFailed) : new Verdict.Unknown(String.join("\n", failures));
+    }
+
+    /** Heals on the thread of the faults, and waits for that. */
+    void await(Runnable what) {
+        try {
+            executor.submit(what).get();
+        } catch (ExecutionException failed) {
+            throw new HarnessException("cannot heal everything: " + failed.getCause(), failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new HarnessException("interrupted", interrupted);
+        }
+    }
+
+    /** Waits, and reports the number of operations now and then. */
+    static void letPass(Duration time, LongSupplier operations, Consumer<String> progress) {
+        long end = System.nanoTime() + time.toNanos();
+        long speak = System.nanoTime();
+        for (long now = speak; now < end; now = System.nanoTime()) {
+            if (now >= speak) {
+                progress.accept("%d s of %d s, %d operations"
+                        .formatted(
+                                time.toSeconds() - TimeUnit.NANOSECONDS.toSeconds(end - now),
+                                time.toSeconds(),
+                                operations.getAsLong()));
+                speak += TIME_TO_SPEAK.toNanos();
+            }
+            Poll.pause(Duration.ofNanos(Math.min(end, speak) - now));
+        }
+    }
+}

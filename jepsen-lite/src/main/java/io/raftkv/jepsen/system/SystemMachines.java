@@ -1,0 +1,161 @@
+package io.raftkv.jepsen.system;
+
+import io.raftkv.jepsen.net.NamespaceNetwork;
+import io.raftkv.jepsen.net.ProcessNetwork;
+import io.raftkv.jepsen.net.ProxyNetwork;
+import io.raftkv.jepsen.os.FreePorts;
+import io.raftkv.jepsen.os.Launch;
+import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.TempDirectory;
+import io.raftkv.jepsen.os.TestedProcess;
+import io.raftkv.jepsen.os.TimedLog;
+import io.raftkv.jepsen.os.Watchdog;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Where the servers of a described system are, and how commands are run there. Safe for use by many threads. */
+final class SystemMachines {
+    /** How a command has ended; the exit code is -1 if it took too long. */
+    record Exit(int code, String output, TimedLog log) {
+        String describe() {
+            return (code < 0 ? "did not end in time" : "exited with " + code)
+                    + (output.isEmpty() ? " and printed nothing" : ":" + log.end(10));
+        }
+    }
+
+    private final SystemDescription system;
+    private final List<String> portNames;
+    private final List<ServerLocation> places = new ArrayList<>();
+
+    /** The ports of all servers, one server after the other. */
+    private final List<Integer> ports = new ArrayList<>();
+
+    private final ProcessNetwork network;
+    private final Watchdog watchdog;
+
+    SystemMachines(SystemDescription system, int servers, NetworkKind kind, TempDirectory temp) {
+        this.system = system;
+        this.watchdog = new Watchdog(temp);
+        this.portNames = List.copyOf(system.ports().keySet());
+        for (int id = 1; id <= servers; id++) {
+            places.add(new ServerLocation(
+                    id, ServerLocation.LOOPBACK, 0, 0, temp.path().resolve("n" + id)));
+        }
+        if (kind == NetworkKind.NAMESPACES) {
+            places.forEach(place -> ports.addAll(system.ports().values()));
+            this.network = new NamespaceNetwork(places, temp);
+        } else {
+            ports.addAll(FreePorts.pick(servers * portNames.size(), temp));
+            this.network = new ProxyNetwork(places, temp.path());
+        }
+        temp.atEnd(network::close);
+    }
+
+    List<ServerLocation> places() {
+        return places;
+    }
+
+    ProcessNetwork network() {
+        return network;
+    }
+
+    Watchdog watchdog() {
+        return watchdog;
+    }
+
+    private int port(ServerLocation server, String name) {
+        if (!portNames.contains(name)) {
+            throw new IllegalArgumentException(
+                    system.file() + " has no port '" + name + "', only " + String.join(", ", portNames));
+        }
+        return ports.get(places.indexOf(server) * portNames.size() + portNames.indexOf(name));
+    }
+
+    /**
+     * The placeholders of a server.
+     *
+     * @param isForServer whether the server itself uses them, and must reach the others over its own links
+     */
+    Placeholders placeholders(ServerLocation server, boolean isForServer) {
+        return new Placeholders(
+                places.size(), portNames, system.peers(), (int) server.id(), server.directory(), (number, name) -> {
+                    ServerLocation to = places.get(number - 1);
+                    return isForServer && !to.equals(server)
+                            ? network.between(server, to, port(to, name))
+                            : new InetSocketAddress(network.host(to), port(to, name));
+                });
+    }
+
+    /** Starts a command of the description for a server, on its machine or beside the clients. */
+    TestedProcess start(
+            List<String> command,
+            ServerLocation server,
+            boolean isOnServer,
+            Map<String, String> more,
+            boolean joinsOutput) {
+        Placeholders values = placeholders(server, isOnServer);
+        var environment = new HashMap<>(more);
+        system.environment().forEach((name, value) -> environment.put(name, values.text(value)));
+        var launch = new Launch(values.command(command), environment, system.directory(), false);
+        var process = TestedProcess.start(
+                network.at(isOnServer ? server : null, launch), builder -> builder.redirectErrorStream(joinsOutput));
+        watchdog.watch(process);
+        return process;
+    }
+
+    /** Runs such a command without input, and kills it after a limit. */
+    Exit run(List<String> command, ServerLocation server, boolean isOnServer, Duration limit) {
+        TestedProcess started = start(command, server, isOnServer, Map.of(), true);
+        var log = new TimedLog();
+        var output = new ConcurrentLinkedQueue<String>();
+        var characters = new AtomicLong();
+        Thread reader = log.follow(started.process().getInputStream(), "", line -> {
+            if (characters.addAndGet(line.length()) < 1 << 20) {
+                output.add(line + "\n");
+            }
+        });
+        try {
+            started.process().getOutputStream().close();
+            boolean hasEnded = started.process().waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+            reader.join(hasEnded ? 1_000 : 1);
+            return new Exit(hasEnded ? started.exitCode() : -1, String.join("", output), log);
+        } catch (IOException e) {
+            throw new HarnessException("cannot run " + command.getFirst() + ": " + e.getMessage(), e);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new HarnessException("interrupted", interrupted);
+        } finally {
+            started.kill();
+        }
+    }
+
+    /** A server as a client in this JVM sees it. */
+    SystemClient.Server forClient(ServerLocation server) {
+        return new SystemClient.Server() {
+            @Override
+            public String name() {
+                return server.name();
+            }
+
+            @Override
+            public InetSocketAddress address(String port) {
+                return network.testerAddress(server, port(server, port));
+            }
+
+            @Override
+            public List<SystemClient.Server> all() {
+                return places.stream().map(SystemMachines.this::forClient).toList();
+            }
+        };
+    }
+}
