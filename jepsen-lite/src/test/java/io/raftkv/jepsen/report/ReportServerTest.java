@@ -96,6 +96,21 @@ class ReportServerTest {
     }
 
     @Test
+    void webSitesCannotReadTheReportsButATunnelCan() throws Exception {
+        try (var server = ReportServer.start(store, 0)) {
+            for (String headers : new String[] {
+                "Host: other.example",
+                "Host: localhost.other.example",
+                "Host: localhost\r\nOrigin: http://other.example",
+                "Host: localhost\r\nOrigin: null"
+            }) {
+                assertThat(raw(server, "GET /", headers)).as(headers).startsWith("HTTP/1.1 403");
+            }
+            assertThat(raw(server, "GET /", "Host: localhost:9000")).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
     void changesNothing() throws Exception {
         try (var server = ReportServer.start(store, 0)) {
             assertThat(raw(server, "DELETE /second/index.html")).startsWith("HTTP/1.1 405");
@@ -116,9 +131,13 @@ class ReportServerTest {
 
     /** A request line as it is, which no well-behaved client would send. */
     private static String raw(ReportServer server, String request) throws IOException {
+        return raw(server, request, "Host: localhost");
+    }
+
+    private static String raw(ReportServer server, String request, String headers) throws IOException {
         try (var socket =
                 new Socket(server.address().getHost(), server.address().getPort())) {
-            String lines = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            String lines = request + " HTTP/1.1\r\n" + headers + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(lines.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -1,9 +1,12 @@
 package io.raftkv.raft.exercise.command;
 
+import static io.raftkv.common.LoopbackServer.HTML;
+import static io.raftkv.common.LoopbackServer.TEXT;
+import static io.raftkv.common.LoopbackServer.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.raftkv.common.LoopbackServer;
 import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Folder;
 import io.raftkv.raft.exercise.course.Unusable;
@@ -12,10 +15,7 @@ import io.raftkv.raft.exercise.judge.Playground;
 import io.raftkv.raft.exercise.judge.Verdict;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class PlayServer implements AutoCloseable {
 
     private record Answer(int status, String type, String body) {
         static Answer text(int status, String body) {
-            return new Answer(status, "text/plain", body);
+            return new Answer(status, TEXT, body);
         }
     }
 
@@ -75,56 +75,40 @@ final class PlayServer implements AutoCloseable {
     private static final int MAX_QUESTION_BYTES = 1 << 20;
 
     private final Folder folder;
-    private final HttpServer server;
-    private final String path = "/" + UUID.randomUUID() + "/";
+    private final LoopbackServer server;
 
-    /** Used only by the one thread of the server. */
+    /** Guarded by this. */
     private @Nullable Loaded loaded;
 
     /** Starts to serve on a free port. */
     PlayServer(Folder folder) throws IOException {
         this.folder = folder;
-        System.setProperty("sun.net.httpserver.nodelay", "true"); // or each answer takes 40 ms
-        this.server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-        server.createContext("/", this::handle);
-        server.start();
+        this.server = LoopbackServer.withToken();
+        server.start("open the address that 'exercise play' has printed", this::handle);
     }
 
     /** The address of the page. */
     String address() {
-        return "http://" + host() + path;
-    }
-
-    private String host() {
-        return "127.0.0.1:" + server.getAddress().getPort();
+        return server.address().toString();
     }
 
     private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Answer answer;
-            try {
-                answer = answer(exchange);
-            } catch (Unusable | IOException | IllegalStateException | IllegalArgumentException trouble) {
-                answer = Answer.text(500, String.valueOf(trouble.getMessage()));
-            }
-            byte[] body = answer.body().getBytes(UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", answer.type() + "; charset=utf-8");
-            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            exchange.getResponseHeaders().set("Cache-Control", "no-store");
-            exchange.sendResponseHeaders(answer.status(), body.length);
-            exchange.getResponseBody().write(body);
+
+        Answer answer;
+        try {
+            answer = answer(exchange);
+        } catch (Unusable | IOException | IllegalStateException | IllegalArgumentException trouble) {
+            answer = Answer.text(500, String.valueOf(trouble.getMessage()));
         }
+        send(exchange, answer.status(), answer.type(), answer.body());
     }
 
-    private Answer answer(HttpExchange exchange) throws IOException {
-        String wanted = exchange.getRequestURI().getRawPath();
-        if (!host().equals(exchange.getRequestHeaders().getFirst("Host")) || !wanted.startsWith(path)) {
-            return Answer.text(403, "open the address that 'exercise play' has printed");
-        }
-        if (wanted.equals(path)) {
+    private synchronized Answer answer(HttpExchange exchange) throws IOException {
+        String wanted = server.pathOf(exchange);
+        if (wanted.isEmpty()) {
             return page();
         }
-        if (wanted.equals(path + "lessons.html")) {
+        if (wanted.equals("lessons.html")) {
             return Answer.text(
                     404, "These lessons do not use your core. In raft-kv, run: jepsen-lite/bin/jepsen-lite lesson");
         }
@@ -134,7 +118,7 @@ final class PlayServer implements AutoCloseable {
         }
         Playground playground = loaded.playground();
         var run = new Playground.Run(Integer.parseInt(question.group(1)), question.group(2), question.group(3));
-        return switch (wanted.substring(path.length())) {
+        return switch (wanted) {
             case "act" -> Answer.text(200, playground.act(run, question.group(4)));
             case "shorten" -> Answer.text(200, playground.shorten(run));
             case "rules" -> Answer.text(200, playground.rules());
@@ -164,11 +148,11 @@ final class PlayServer implements AutoCloseable {
                     folder.exercise().codeOf(core));
             loaded = new Loaded(core, playground, page);
         }
-        return new Answer(200, "text/html", loaded.page());
+        return new Answer(200, HTML, loaded.page());
     }
 
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
     }
 }
