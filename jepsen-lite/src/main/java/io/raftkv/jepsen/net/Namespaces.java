@@ -8,19 +8,19 @@ import io.raftkv.jepsen.process.HarnessException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Linux namespaces of one run, for processes, mounts and a network without a way out. They exist as long as one process
+ * The Linux namespaces of one run, for processes, mounts, shared memory and a network without a way out. They exist while one process
  * waits for the end of its input from the tester. The kernel then kills all processes in them, and removes their devices.
  */
 public final class Namespaces {
@@ -36,6 +36,15 @@ public final class Namespaces {
             "nft",
             "nftables"));
 
+    /** Killed servers cannot remove their files in /dev/shm. Its directories stay visible, because the run may be in one. */
+    private static final String OWN_SHARED_MEMORY = """
+            cd /dev/shm || exit 0
+            mount -t tmpfs -o mode=1777 shm /dev/shm
+            for kept in */ .[!.]*/; do
+                [ -d "$kept" ] && mkdir "/dev/shm/$kept" && mount --no-canonicalize --rbind "./$kept" "/dev/shm/$kept" || true
+            done
+            """;
+
     /** Where the permission to create namespaces comes from. */
     private enum Privilege {
         ROOT,
@@ -43,31 +52,34 @@ public final class Namespaces {
         SUDO;
 
         List<String> prefix() {
-            return this == SUDO ? Sudo.PREFIX : List.of();
+            return this == SUDO ? List.of("sudo", "-n") : List.of();
         }
 
         List<String> create(String... command) {
             return join(
                     prefix(),
-                    List.of("setsid", "--wait", "unshare", "--net", "--pid", "--fork", "--mount-proc"),
+                    List.of("setsid", "--wait", "unshare", "--net", "--ipc", "--pid", "--fork", "--mount-proc"),
                     this == USER_NAMESPACE ? List.of("--user", "--map-root-user") : List.of(),
                     List.of(command));
         }
     }
 
-    /** Asks for the version only when sudo is needed. */
-    private static final class Sudo {
-        private static final List<String> PREFIX = sudo(
-                Shell.run("sh", "-c", "sudo --version || true"), System.getenv().keySet());
-    }
-
     /**
-     * The command that runs another one as root with these variables. sudo-rs has no {@code -E}, and the original sudo would
-     * write variables that are named to its log, with their values.
+     * A shell script that runs its arguments with these variables. What sudo passes on depends on its kind and its policy, and it
+     * writes its command line to a log, so the variables bypass it in a file.
      */
-    static List<String> sudo(String version, Collection<String> variables) {
-        return List.of(
-                "sudo", "-n", version.contains("sudo-rs") ? "--preserve-env=" + String.join(",", variables) : "-E");
+    static String restoring(Map<String, String> variables) {
+        var script = new StringBuilder();
+        var unexportable = new StringBuilder();
+        variables.forEach((name, value) -> {
+            String word = "'" + (name + "=" + value).replace("'", "'\\''") + "'";
+            if (name.matches("[A-Za-z_]\\w*")) {
+                script.append("command export ").append(word).append(" 2>/dev/null\n");
+            } else {
+                unexportable.append(word).append(' ');
+            }
+        });
+        return script + "exec env -- " + unexportable + "\"$@\"\n";
     }
 
     /** The result of trying each privilege, once for each JVM. */
@@ -111,10 +123,12 @@ public final class Namespaces {
 
     private final Privilege privilege;
     private final long holder;
+    private final Path environment;
     private final String user = Shell.run("id", "-u").strip();
     private final String group = Shell.run("id", "-g").strip();
 
-    private Namespaces(Privilege privilege, long holder) {
+    private Namespaces(Privilege privilege, long holder, Path environment) {
+        this.environment = environment;
         this.privilege = privilege;
         this.holder = holder;
     }
@@ -147,8 +161,17 @@ public final class Namespaces {
                     .findFirst()
                     .or(() -> process.descendants().reduce((parent, child) -> child))
                     .orElseThrow(() -> new HarnessException("cannot create namespaces: " + String.join("; ", before)));
-            return new Namespaces(privilege, inside.pid());
-        } catch (UncheckedIOException e) {
+            Path environment = temp.path().resolve("environment.sh");
+            if (privilege == Privilege.SUDO) {
+                Files.createFile(
+                        environment,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.writeString(environment, restoring(launch.builder().environment()));
+            }
+            var namespaces = new Namespaces(privilege, inside.pid(), environment);
+            namespaces.administer(null, OWN_SHARED_MEMORY, "sh", "-e");
+            return namespaces;
+        } catch (IOException | UncheckedIOException e) {
             throw new HarnessException("cannot create namespaces: " + e.getMessage(), e);
         }
     }
@@ -183,14 +206,19 @@ public final class Namespaces {
         List<String> asUser = switch (privilege) {
             case ROOT -> List.of();
             case USER_NAMESPACE -> List.of("unshare", "--user", "--map-user=" + user, "--map-group=" + group);
-            case SUDO -> List.of("setpriv", "--reuid=" + user, "--regid=" + group, "--init-groups");
+            case SUDO ->
+                List.of(
+                        "setpriv",
+                        "--reuid=" + user,
+                        "--regid=" + group,
+                        "--init-groups",
+                        "env",
+                        "-i",
+                        "/bin/sh",
+                        environment.toString());
         };
-        // The variables are not meant for the wrappers, and sudo would remove some.
-        var variables = new TreeMap<String, String>();
-        for (String name : List.of("PATH", "HOME", "USER", "LD_LIBRARY_PATH", "PYTHONPATH")) {
-            Optional.ofNullable(System.getenv(name)).ifPresent(value -> variables.put(name, value));
-        }
-        variables.putAll(launch.environment());
+        // The variables are not meant for the wrappers.
+        var variables = new TreeMap<>(launch.environment());
         var command = join(
                 enter(network),
                 asUser,
@@ -205,7 +233,7 @@ public final class Namespaces {
     private List<String> enter(@Nullable Path network) {
         return join(
                 privilege.prefix(),
-                List.of("nsenter", "--target=" + holder, "--mount", "--pid"),
+                List.of("nsenter", "--target=" + holder, "--mount", "--ipc", "--pid"),
                 List.of(network == null ? "--net" : "--net=/proc/" + holder + "/root" + network),
                 privilege == Privilege.USER_NAMESPACE ? List.of("--user", "--preserve-credentials") : List.of());
     }

@@ -35,7 +35,7 @@ public interface ClockControl {
     }
 
     /** Whether a setting has any effect on these processes of one server. */
-    default boolean isObeyedBy(List<TestedProcess> processes) {
+    default boolean isObeyedBy(ServerLocation server, List<TestedProcess> processes) {
         return true;
     }
 

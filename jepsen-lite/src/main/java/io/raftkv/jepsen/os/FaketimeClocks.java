@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Sets the clocks of whole processes with libfaketime, which changes what the JVM takes for the monotonic clock, and
@@ -35,6 +36,7 @@ public final class FaketimeClocks implements ClockControl {
     /** How each program that Go has built begins a section. Such a program reads the clock without the C library. */
     private static final String OF_GO = "\u00ff Go buildinf:";
 
+    private static final int ROUNDING_MILLIS = 2;
     private static final int BLOCK_BYTES = 256 << 10;
     private static final double MILLION = 1_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -102,8 +104,10 @@ public final class FaketimeClocks implements ClockControl {
             return ahead + (rate - 1) * (now - earliestStart) / NANOS_PER_SECOND;
         }
 
+        /** Has no decimal point, because libfaketime parses numbers in the locale of the server. */
         String text() {
-            return String.format(Locale.ROOT, "%+.6fs x%.6f%n", Math.ceil(ahead * MILLION) / MILLION, rate);
+            return String.format(
+                    Locale.ROOT, "%+de-6s x%de-6%n", (long) Math.ceil(ahead * MILLION), Math.round(rate * MILLION));
         }
     }
 
@@ -111,6 +115,10 @@ public final class FaketimeClocks implements ClockControl {
     @Override
     public Map<String, String> environment(ServerLocation server) {
         set(server, Clock.startingAt(machine.getAsLong()));
+        return variables(server);
+    }
+
+    private Map<String, String> variables(ServerLocation server) {
         return Map.of(
                 "LD_PRELOAD",
                 library.orElse(""),
@@ -163,12 +171,17 @@ public final class FaketimeClocks implements ClockControl {
                 : difference + String.format(Locale.ROOT, " and runs at %.1f %% of its speed", 100 * clock.rate);
     }
 
-    /** Whether all of them have loaded libfaketime, and none is a program of Go. */
+    /** Whether all of them have loaded libfaketime, none is a program of Go, and a clock with their environment shows the setting. */
     @Override
-    public boolean isObeyedBy(List<TestedProcess> processes) {
+    public boolean isObeyedBy(ServerLocation server, List<TestedProcess> processes) {
         var all = processes.stream().flatMap(process -> process.own().stream()).toList();
         var obeying = all.stream().filter(process -> isObeyedBy(process)).toList();
-        return !obeying.isEmpty() && all.stream().allMatch(process -> obeying.contains(process) || !process.isAlive());
+        return !obeying.isEmpty()
+                && all.stream().allMatch(process -> obeying.contains(process) || !process.isAlive())
+                && obeying.stream()
+                        .map(process -> environmentOf(process, server))
+                        .distinct()
+                        .allMatch(environment -> showsSetting(server, environment));
     }
 
     private boolean isObeyedBy(ProcessHandle process) {
@@ -180,6 +193,43 @@ public final class FaketimeClocks implements ClockControl {
             }
             return !isOfGo.getOrDefault(executable, true) && contains(files.resolve("maps"), "libfaketime");
         } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** Some servers overwrite their environment with a title. They are taken to have the one that they were given. */
+    private Map<String, String> environmentOf(ProcessHandle process, ServerLocation server) {
+        var environment = new HashMap<String, String>();
+        try {
+            String all = new String(
+                    Files.readAllBytes(Path.of("/proc/" + process.pid() + "/environ")), StandardCharsets.UTF_8);
+            Stream.of(all.split("\0", -1))
+                    .map(entry -> entry.split("=", 2))
+                    .filter(entry -> entry.length == 2)
+                    .forEach(entry -> environment.put(entry[0], entry[1]));
+        } catch (IOException ended) {
+            environment.clear();
+        }
+        environment.remove("FAKETIME_SHARED"); // names memory in the server's namespace
+        return environment.containsKey("LD_PRELOAD")
+                ? environment
+                : Launch.of(List.of(), variables(server)).builder().environment();
+    }
+
+    /** Measures the clock of a new process. Variables such as FAKETIME can override the tester's setting. */
+    boolean showsSetting(ServerLocation server, Map<String, String> environment) {
+        var date = new ProcessBuilder("date", "+%s%3N").redirectError(ProcessBuilder.Redirect.DISCARD);
+        date.environment().clear();
+        date.environment().putAll(environment);
+        Clock clock = clockOf(server);
+        long before = System.currentTimeMillis();
+        try (var output = date.start().getInputStream()) {
+            double elapsed = Long.parseLong(new String(output.readAllBytes(), StandardCharsets.UTF_8).strip())
+                    - 1e3 * clock.ahead
+                    - before;
+            return elapsed >= -ROUNDING_MILLIS
+                    && elapsed <= Math.max(1, clock.rate) * (System.currentTimeMillis() - before + ROUNDING_MILLIS);
+        } catch (IOException | NumberFormatException unmeasured) {
             return false;
         }
     }

@@ -18,7 +18,7 @@ public record Launch(List<String> command, Map<String, String> environment, Path
     }
 
     /** A builder without the variables that would configure a server behind the tester's back. */
-    ProcessBuilder builder() {
+    public ProcessBuilder builder() {
         var builder = new ProcessBuilder(command).directory(directory.toFile());
         builder.environment()
                 .keySet()

@@ -132,7 +132,8 @@ public final class ProcessNemesis {
 
     private String clockOf(long id) {
         String reading = clocks.reading(servers.place(id));
-        return reading.isEmpty() || clocks.isObeyedBy(servers.table().processesOf(id))
+        return reading.isEmpty()
+                        || clocks.isObeyedBy(servers.place(id), servers.table().processesOf(id))
                 ? reading
                 : "S" + id + " does not count: the server does not run, or one of its processes ignores libfaketime";
     }
@@ -141,7 +142,9 @@ public final class ProcessNemesis {
         // The check can be slow, so it must not come between two servers.
         var changed = new ArrayList<Long>();
         each(target, id -> set.test(id) && changed.add(id));
-        return changed.stream().anyMatch(id -> clocks.isObeyedBy(servers.table().processesOf(id)));
+        return changed.stream()
+                .anyMatch(id ->
+                        clocks.isObeyedBy(servers.place(id), servers.table().processesOf(id)));
     }
 
     /** Heals everything: links, clocks and disks work, and every server runs. */

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.real;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.os.SharedMemory;
 import io.raftkv.jepsen.os.TestedProcess;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class ProcessTable implements AutoCloseable {
     private final Map<Long, List<TestedProcess>> running = new ConcurrentSkipListMap<>();
     private final Set<Long> paused = ConcurrentHashMap.newKeySet();
     private final List<String> crashes = new ArrayList<>();
+    private final SharedMemory sharedMemory = new SharedMemory();
     private boolean isClosed;
 
     public ProcessTable(ExitRule exitRule) {
@@ -120,6 +122,7 @@ public final class ProcessTable implements AutoCloseable {
         List<TestedProcess> processes = processesOf(id);
         running.remove(id);
         paused.remove(id);
+        processes.forEach(sharedMemory::note);
         processes.forEach(TestedProcess::kill);
     }
 
@@ -127,5 +130,6 @@ public final class ProcessTable implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         running.keySet().forEach(this::stop);
+        sharedMemory.remove();
     }
 }

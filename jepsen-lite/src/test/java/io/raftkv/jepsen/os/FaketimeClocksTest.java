@@ -1,11 +1,13 @@
 package io.raftkv.jepsen.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,25 @@ class FaketimeClocksTest {
 
         assertThat(shown() - machine / 1e9).isZero();
         assertThat(clocks.reading(server)).isEmpty();
+    }
+
+    @Test
+    void theSettingMeansTheSameInEveryLocale() {
+        clocks.jump(server, Duration.ofMillis(900));
+        clocks.drift(server, 123_456);
+
+        assertThat(directory.resolve("faketime")).content().doesNotContain(".", ",");
+    }
+
+    @Test
+    void aJumpCountsOnlyIfAClockWithTheServersEnvironmentShowsIt() {
+        assumeTrue(clocks.objection().isEmpty(), clocks.objection());
+        var environment = new HashMap<>(clocks.environment(server));
+        clocks.jump(server, Duration.ofMillis(3_600_900));
+        assertThat(clocks.showsSetting(server, environment)).isTrue();
+
+        environment.put("FAKETIME", "+0");
+        assertThat(clocks.showsSetting(server, environment)).isFalse();
     }
 
     private void pass(long seconds) {
