@@ -30,6 +30,8 @@ final class EtcdClient {
     /** One store for each server, in the order in which the workload numbers them. */
     private final List<Store> stores;
 
+    private final List<String> names;
+
     /** The number of starts of each server. */
     private final IntUnaryOperator incarnation;
 
@@ -39,12 +41,14 @@ final class EtcdClient {
             Workload workload,
             RandomGenerator random,
             List<Store> stores,
+            List<String> names,
             IntUnaryOperator incarnation) {
         this.client = client;
         this.process = process;
         this.workload = workload;
         this.random = random;
         this.stores = List.copyOf(stores);
+        this.names = List.copyOf(names);
         this.incarnation = incarnation;
     }
 
@@ -68,10 +72,14 @@ final class EtcdClient {
 
     /** Performs one operation and returns its outcome. */
     EventType attempt(Attempt attempt) {
-        int server = chooseServer();
+        return attempt(attempt, chooseServer());
+    }
+
+    /** The same at the server with this index. */
+    EventType attempt(Attempt attempt, int server) {
         int starts = incarnation.applyAsInt(server);
         process.connect(server, starts == 0 ? null : starts);
-        process.invoke(attempt);
+        process.invoke(attempt, names.get(server));
         return await(
                 attempt, attempt.action().apply(stores.get(server)), () -> starts == incarnation.applyAsInt(server));
     }

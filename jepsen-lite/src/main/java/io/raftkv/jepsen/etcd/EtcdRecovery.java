@@ -7,6 +7,7 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.os.Poll;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -15,9 +16,9 @@ import java.util.stream.Collectors;
 /**
  * Checks that a cluster of real processes recovers after everything is healed.
  *
- * @param servers of the cluster
+ * @param limit for the agreement after the faults
  */
-public record EtcdRecovery(EtcdServers servers) {
+public record EtcdRecovery(EtcdServers servers, Duration limit) {
 
     /** Waits until newly started servers have a leader. Ends early if one of them ends by itself. */
     Verdict awaitFirstLeader() {
@@ -25,24 +26,28 @@ public record EtcdRecovery(EtcdServers servers) {
             return new Verdict.Valid("S" + servers.leaders().getFirst() + " leads");
         }
         var exits = servers.table().crashes();
+        if (!exits.isEmpty()) {
+            return new Verdict.Invalid(String.join("\n", exits));
+        }
+        var statuses = servers.statuses();
+        String when = " within " + Poll.LIMIT.toSeconds() + " s after their first start: ";
         return new Verdict.Invalid(
-                exits.isEmpty()
-                        ? "the servers elected no leader within " + Poll.LIMIT.toSeconds()
-                                + " s after their first start: " + servers.statuses()
-                        : String.join("\n", exits));
+                statuses.keySet().containsAll(servers.ids())
+                        ? "the servers elected no leader" + when + statuses
+                        : "the tester's client got no status from some servers" + when + servers.lastError());
     }
 
     /** Waits until all servers run, follow one leader and have applied the same log. Nobody may write meanwhile. */
     public Verdict awaitAgreement() {
         long begun = System.nanoTime();
-        boolean agree = Poll.until(() -> {
+        boolean agree = Poll.until(limit, () -> {
             servers.ids().forEach(servers::restart);
             return haveOneLeader() && haveAppliedTheSameLog(servers.statuses());
         });
         double seconds = (System.nanoTime() - begun) / 1e9;
         return agree
                 ? new Verdict.Valid("%.1f s after the last fault was healed all members agreed".formatted(seconds))
-                : new Verdict.Invalid(Poll.LIMIT.toSeconds() + " s after the last fault was healed the members had not"
+                : new Verdict.Invalid(limit.toSeconds() + " s after the last fault was healed the members had not"
                         + " agreed on a leader and one log: " + servers.statuses());
     }
 

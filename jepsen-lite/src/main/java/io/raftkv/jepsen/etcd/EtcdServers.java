@@ -79,6 +79,7 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
     private final KvClient asker;
     private final KvClient operator;
     private boolean hasAnyAnswered;
+    private String lastError = "";
 
     EtcdServers(
             ProcessOptions options,
@@ -365,9 +366,15 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
                 rebuilding.remove(id);
             } catch (KvException noAnswer) {
                 // The server is starting, busy, or cut off from its clients.
+                lastError = "S" + id + ": " + noAnswer.getMessage();
             }
         }
         return statuses;
+    }
+
+    /** Why a request of {@link #statuses} last failed. */
+    String lastError() {
+        return lastError;
     }
 
     /** A client for changes of the cluster. It waits until there is a leader, but no longer than an election takes. */

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
@@ -11,6 +12,7 @@ import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.net.NamespaceNetwork;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.net.ProxyNetwork;
+import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.FaketimeClocks;
 import io.raftkv.jepsen.os.Poll;
@@ -50,11 +52,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Servers with etcd's flags and API. */
 public final class EtcdTarget implements Target {
-
-    private static final Duration BETWEEN_FINAL_READS = Duration.ofMillis(100);
 
     /** The most servers that can join in addition to those at the start. */
     private static final int NEWCOMERS = 2;
@@ -116,7 +117,7 @@ public final class EtcdTarget implements Target {
         temp.atEnd(service::endBadClients);
         this.faults =
                 new EtcdFaults(servers, disks, new MembershipFaults(servers, network, options.program()), service);
-        this.recovery = new EtcdRecovery(servers);
+        this.recovery = new EtcdRecovery(servers, Poll.LIMIT.plus(run.retransmissionDelay()));
         this.moments = momentsOf(places);
         temp.atEnd(moments::close);
     }
@@ -211,10 +212,18 @@ public final class EtcdTarget implements Target {
 
     @Override
     public void checkRecovery(List<Finding> findings) {
-        progress.accept(
-                "everything is healed; waiting until all members agree, " + Poll.LIMIT.toSeconds() + " s at most");
+        progress.accept("everything is healed; waiting until all members agree, "
+                + recovery.limit().toSeconds() + " s at most");
         Verdict verdict = recovery.awaitAgreement();
-        findings.add(new Finding("recovery", verdict instanceof Verdict.Valid ? afterFinalReads(verdict) : verdict));
+        verdict = verdict instanceof Verdict.Valid ? afterFinalReads(verdict) : verdict;
+        findings.add(new Finding("recovery", verdict));
+        if (verdict instanceof Verdict.Valid) {
+            var members =
+                    servers.ids().stream().map(id -> servers.place(id).name()).toList();
+            workload.data()
+                    .ifPresent(
+                            data -> findings.add(Examination.checked(new DurabilityChecker(data, members), history())));
+        }
         findings.add(new Finding("same state", recovery.sameState()));
         if (findings.stream().allMatch(finding -> finding.verdict() instanceof Verdict.Valid)) {
             lastCheck.apply(servers).ifPresent(last -> {
@@ -237,7 +246,12 @@ public final class EtcdTarget implements Target {
     public void judge(Verdict tested, List<Finding> findings) {
         History history = history();
         ServerTraces.writeFaults(temp.path(), timer.zero(), history);
-        findings.add(new Finding("test", tested));
+        // The other workloads have rare requests, which only a whole campaign can require.
+        findings.add(new Finding(
+                "test",
+                workload.data().isPresent()
+                        ? Examination.both(tested, NodeWorkloads.everyKindServed(history))
+                        : tested));
         progress.accept("checking " + history.operations().size() + " operations");
         findings.add(Examination.checked(workload, history));
     }
@@ -256,18 +270,23 @@ public final class EtcdTarget implements Target {
                 new SplittableRandom(spec.seed()),
                 servers.ids().stream().map(servers::place).toList());
         for (Attempt read : workload.finalReads()) {
-            long end = System.nanoTime() + Poll.LIMIT.toNanos();
-            while (reader.attempt(read) != EventType.OK) {
-                Poll.pause(BETWEEN_FINAL_READS);
-                if (System.nanoTime() > end) {
-                    return new Verdict.Invalid("a final " + read.function() + " did not succeed within "
-                            + Poll.LIMIT.toSeconds() + " s, with every server running"
-                            + Examination.lastError(history()));
-                }
+            if (!Poll.until(() -> reader.attempt(read) == EventType.OK)) {
+                return unanswered(read);
+            }
+        }
+        for (Attempt read : workload.readBack()) {
+            if (!IntStream.range(0, servers.ids().size())
+                    .allMatch(server -> Poll.until(() -> reader.attempt(read, server) == EventType.OK))) {
+                return unanswered(read);
             }
         }
         Verdict service = recovery.everyMemberServes();
         return service instanceof Verdict.Valid ? recovered : service;
+    }
+
+    private Verdict unanswered(Attempt read) {
+        return new Verdict.Invalid("a final " + read.function() + " did not succeed within " + Poll.LIMIT.toSeconds()
+                + " s, with every server running" + Examination.lastError(history()));
     }
 
     @Override
@@ -292,6 +311,7 @@ public final class EtcdTarget implements Target {
                 workload,
                 random,
                 stores,
+                asked.stream().map(ServerLocation::name).toList(),
                 server -> servers.incarnation(asked.get(server).id()));
     }
 

@@ -145,6 +145,13 @@ final class Clients {
         }
     }
 
+    /** Sends a node the workload's {@linkplain NodeWorkload#demonstration demonstration} of a kind of request. */
+    void demonstrate(String kind, Node node) {
+        var random = new SplittableRandom(plan.spec().seed() + turnsTaken);
+        var requests = workload.demonstration(kind, () -> new NodeWorkload.Turn(0, turnsTaken++, random));
+        askAll(readers.get((int) node.id() - 1), requests.iterator(), 1, () -> {});
+    }
+
     /** Sends one request after another, and runs {@code then} if all have succeeded. */
     private void askAll(Client reader, Iterator<NodeRequest> requests, int triesOfFirst, Runnable then) {
         if (requests.hasNext()) {
@@ -165,7 +172,7 @@ final class Clients {
     }
 
     private void send(Client client, NodeRequest request, Consumer<EventType> then) {
-        client.process.invoke(request);
+        client.process.invoke(request, client.node.name());
         var sent = new Sent(client, request, events.now(), then);
         if (!client.node.isRunning()) {
             finish(sent, null, new NotDoneException(client.node.name() + " is down"));

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.checker.KafkaChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.NodeProgram;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Clients send messages to logs, poll from where they have stopped, and commit how far they have come. */
 final class KafkaWorkload implements NodeWorkload {
@@ -54,7 +56,7 @@ final class KafkaWorkload implements NodeWorkload {
         var offsets = new TreeMap<String, Long>();
         if (kind == 5 && seen.keySet().containsAll(some)) {
             some.forEach(key -> offsets.put(key, seen.get(key)));
-            return NodeRequest.of("commit_offsets", null, offsets, Body.of("commit_offsets", "offsets", offsets));
+            return commit(offsets);
         }
         some.forEach(key -> offsets.put(key, seen.getOrDefault(key, -1L) + 1));
         return poll("poll", offsets, seen);
@@ -89,7 +91,7 @@ final class KafkaWorkload implements NodeWorkload {
 
     @Override
     public List<NodeRequest> finalRequests(String node) {
-        return keys.latest().stream()
+        return keys.written().stream()
                 .map(key -> poll("poll", Map.of("" + key, 0L), new HashMap<>()))
                 .toList();
     }
@@ -130,6 +132,27 @@ final class KafkaWorkload implements NodeWorkload {
             offsets.removeFirst();
         }
         return offsets.stream().findFirst();
+    }
+
+    @Override
+    public List<String> requiredKinds() {
+        return List.of("send", "poll", "commit_offsets", "list_committed_offsets");
+    }
+
+    /** A client commits only what it has polled, which later turns may never produce. */
+    @Override
+    public List<NodeRequest> demonstration(String kind, Supplier<Turn> turns) {
+        if (!kind.equals("commit_offsets")) {
+            return NodeWorkload.super.demonstration(kind, turns);
+        }
+        return returned.entrySet().stream()
+                .limit(1)
+                .map(log -> commit(Map.of(log.getKey(), Collections.max(log.getValue()))))
+                .toList();
+    }
+
+    private static NodeRequest commit(Map<String, Long> offsets) {
+        return NodeRequest.of("commit_offsets", null, offsets, Body.of("commit_offsets", "offsets", offsets));
     }
 
     @Override

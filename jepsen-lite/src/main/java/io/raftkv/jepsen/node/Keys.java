@@ -11,7 +11,6 @@ import java.util.TreeSet;
 final class Keys {
 
     private static final int LOOK_BACK = 20;
-    private static final int READ_AT_THE_END = 60;
     private static final int READS_PER_LOOK_BACK = 4;
 
     private final int count;
@@ -42,8 +41,15 @@ final class Keys {
         return turn.number() / turnsPerKey;
     }
 
-    /** The keys that were written last. */
-    List<Long> latest() {
-        return written.reversed().stream().limit((long) count + READ_AT_THE_END).toList();
+    /** All keys that a client has tried to write, the latest first. */
+    List<Long> written() {
+        return List.copyOf(written.reversed());
+    }
+
+    /** A key that no request has written yet. */
+    long fresh() {
+        long key = written.isEmpty() ? 0 : written.getLast() + 1;
+        written.add(key);
+        return key;
     }
 }

@@ -16,7 +16,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Checks that the nodes serve again when the clients have stopped and all faults are healed.
@@ -44,11 +43,19 @@ record NodeRecovery(
     /** Both limits grow by this many times the mean latency. */
     private static final int HOPS = 100;
 
+    /** The verdict on the recovery so far, and what the nodes that have answered hold. */
+    record Reads(Verdict verdict, ReadBack data, List<Node> answered) {}
+
+    /** The time for the final reads. */
+    Duration limit() {
+        return withLatency(workload.converges() ? TO_CONVERGE : TO_RECOVER);
+    }
+
     /** Repeats the final requests until their answers settle the matter or the time is up. */
-    Verdict ofReads() {
+    Reads ofReads() {
         runUntil.accept(clients::areIdle);
         long begun = events.now();
-        Duration allowed = withLatency(workload.converges() ? TO_CONVERGE : TO_RECOVER);
+        Duration allowed = limit();
         for (int round = 1; ; round++) {
             boolean isLast = events.now() - begun >= allowed.toNanos();
             List<Node> first = readFinally();
@@ -56,16 +63,25 @@ record NodeRecovery(
             // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
-            if (serves && (isLast || !(checked.get() instanceof Verdict.Invalid soFar && workload.mayHeal(soFar)))) {
-                return new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end");
+            var data = ReadBack.of(
+                    workload,
+                    checked.get(),
+                    history.get(),
+                    answered.stream().map(Node::name).toList());
+            if (serves && (isLast || !data.mayHeal())) {
+                return new Reads(
+                        new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end"),
+                        data,
+                        answered);
             }
             if (isLast) {
-                return new Verdict.Invalid(nodes.stream()
+                var silence = new Verdict.Invalid(nodes.stream()
                                 .filter(node -> !answered.contains(node))
                                 .map(Node::name)
                                 .collect(Collectors.joining(", "))
                         + " did not answer the final requests with success" + after(allowed)
                         + Examination.lastError(history.get()));
+                return new Reads(silence, data, answered);
             }
             awaitNextRound();
         }
@@ -79,8 +95,8 @@ record NodeRecovery(
      */
     Verdict ofWrites(Verdict ofReads) {
         if (!workload.isReplicated()
-                || !Stream.of(ofReads, checked.get(), NodeWorkloads.everyKindServed(history.get()))
-                        .allMatch(Verdict.Valid.class::isInstance)) {
+                || !(ofReads instanceof Verdict.Valid && checked.get() instanceof Verdict.Valid)
+                || kinds().isAnyRefused()) {
             return ofReads;
         }
         long begun = events.now();
@@ -108,6 +124,27 @@ record NodeRecovery(
                         Set.of("writes"),
                         List.of())
                 : new Verdict.Unknown("no node has ever accepted a write, so writes were not tested" + outcome);
+    }
+
+    /** Gives the kinds of requests that have not succeeded yet a chance at quiet nodes. Sets must not grow after their final reads. */
+    void demonstrateUnluckyKinds(List<Node> serving) {
+        if (workload.converges()) {
+            return;
+        }
+        for (String kind : kinds().unlucky()) {
+            for (int i = 0;
+                    i < NodeWorkload.FINAL_TRIES * serving.size()
+                            && kinds().unlucky().contains(kind);
+                    i++) {
+                events.excusePause();
+                clients.demonstrate(kind, serving.get(i % serving.size()));
+                runUntil.accept(clients::areIdle);
+            }
+        }
+    }
+
+    private RequestKinds kinds() {
+        return new RequestKinds(history.get(), workload.requiredKinds());
     }
 
     private Duration withLatency(Duration limit) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -73,6 +74,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     private List<Finding> found = List.of();
     private Timing timing = Timing.VIRTUAL;
     private @Nullable Verdict lastVerdict;
+    private UnaryOperator<Verdict> withLimit = UnaryOperator.identity();
     private int checkedEvents;
     private long lastMessageId;
 
@@ -172,9 +174,14 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     public void checkRecovery(List<Finding> findings) {
         var recovery =
                 new NodeRecovery(plan, workload, nodes, clients, events, this::runUntil, this::history, this::checked);
-        Verdict ofReads = recovery.ofReads();
+        NodeRecovery.Reads reads = recovery.ofReads();
+        reads.data().finding(recovery.limit()).ifPresent(findings::add);
+        withLimit = verdict -> reads.data().withLimit(verdict, recovery.limit());
+        if (reads.data().isGood()) {
+            recovery.demonstrateUnluckyKinds(reads.answered());
+        }
         messagesOfOperations = network.betweenServers();
-        Verdict verdict = recovery.ofWrites(ofReads);
+        Verdict verdict = recovery.ofWrites(reads.verdict());
         nodes.forEach(Node::listen);
         findings.add(new Finding("recovery", unlessTesterWasSlow(verdict)));
     }
@@ -225,11 +232,12 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                         "the nodes sent each other %d messages, %.1f for each operation",
                         messagesOfOperations,
                         (double) messagesOfOperations / operations))));
-        findings.addFirst(new Finding("test", Examination.both(tested, NodeWorkloads.everyKindServed(history))));
+        findings.addFirst(new Finding(
+                "test", Examination.both(tested, new RequestKinds(history, workload.requiredKinds()).verdict())));
         if (program.availability() > 0) {
             findings.add(new Finding("availability", unlessTesterWasSlow(availability(history))));
         }
-        findings.add(new Finding(workload.checker().name(), checked()));
+        findings.add(new Finding(workload.checker().name(), withLimit.apply(checked())));
     }
 
     @Override

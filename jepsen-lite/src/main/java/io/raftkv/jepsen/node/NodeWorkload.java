@@ -2,11 +2,13 @@ package io.raftkv.jepsen.node;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -35,6 +37,9 @@ public interface NodeWorkload {
      * count, and nodes are asked until these are right, so they must not be right by chance.
      */
     int CONFIRMATIONS = 3;
+
+    /** So many turns produce each kind of request that is possible. */
+    int MAX_TURNS = 500;
 
     NodeRequest next(Turn turn);
 
@@ -67,6 +72,27 @@ public interface NodeWorkload {
     }
 
     Checker checker();
+
+    /** What the {@link DurabilityChecker} must check; empty if there is no data, or {@link #checker} finds each lost write. */
+    default Optional<DurabilityChecker.Data> data() {
+        return Optional.empty();
+    }
+
+    /** The {@linkplain RequestKinds kinds} of requests that must succeed in each run, even if chance produces none. */
+    default List<String> requiredKinds() {
+        return List.of();
+    }
+
+    /** Requests that a quiet server which works accepts one after the other, with one of this kind; empty if there are none. */
+    default List<NodeRequest> demonstration(String kind, Supplier<Turn> turns) {
+        return Stream.generate(turns)
+                .limit(MAX_TURNS)
+                .map(this::next)
+                .filter(request ->
+                        RequestKinds.of(request.function(), request.value()).equals(kind))
+                .limit(1)
+                .toList();
+    }
 
     /** Whether a violation may only mean that the nodes have not caught up yet. */
     default boolean mayHeal(Verdict.Invalid violation) {

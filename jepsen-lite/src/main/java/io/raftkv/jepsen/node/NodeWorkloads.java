@@ -3,15 +3,14 @@ package io.raftkv.jepsen.node;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.AppendChecker;
 import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.checker.CounterChecker;
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.EchoChecker;
 import io.raftkv.jepsen.checker.EventualSetChecker;
 import io.raftkv.jepsen.checker.UniqueIdsChecker;
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.history.Event;
-import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
-import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestSpec;
@@ -22,23 +21,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads for programs, with Maelstrom's names and messages. */
 @Internal
 public final class NodeWorkloads {
-
-    /** So many requests of one type do not all fail by chance, if most of another type succeed. */
-    private static final int ENOUGH_TRIES = 20;
-
-    /** So many requests of {@code cas} do not all miss their value by chance. */
-    private static final int ENOUGH_MISMATCHES = 80;
-
-    /** Enough to expect a success of each type, even if only one server of several serves. */
-    private static final int MANY_SUCCESSES = 200;
 
     private record Entry(String name, String description, BiFunction<TestSpec, NodeProgram, NodeWorkload> maker) {}
 
@@ -91,48 +82,7 @@ public final class NodeWorkloads {
 
     /** A program that refuses one kind of request altogether keeps every rule about it, but has not been tested. */
     public static Verdict everyKindServed(History history) {
-        var byFunction = new TreeMap<String, Outcomes>();
-        for (Operation operation : history.operations()) {
-            byFunction
-                    .computeIfAbsent(operation.invocation().function(), none -> new Outcomes())
-                    .add(operation.completion());
-        }
-        boolean mostlyServesOne = byFunction.values().stream().anyMatch(Outcomes::areMostlyServed);
-        for (var kind : byFunction.entrySet()) {
-            if (mostlyServesOne && kind.getValue().lackSuccess()) {
-                return new Verdict.Unknown("none of " + kind.getValue().all + " requests of the type " + kind.getKey()
-                        + " succeeded, so that type was not tested");
-            }
-        }
-        return new Verdict.Valid("every type of request succeeded");
-    }
-
-    /** How the requests of one type have ended. */
-    private static final class Outcomes {
-        int all;
-        int successes;
-
-        /** Requests of {@code cas} that did not find their key or value, as most should not. */
-        int mismatches;
-
-        void add(@Nullable Event end) {
-            all++;
-            if (end != null && end.type() == EventType.OK) {
-                successes++;
-            } else if (end != null && end.function().equals("cas") && LinKvChecker.isRefusal(end)) {
-                mismatches++;
-            }
-        }
-
-        boolean areMostlyServed() {
-            return successes + mismatches > Math.min(all / 2, MANY_SUCCESSES);
-        }
-
-        boolean lackSuccess() {
-            return successes == 0
-                    && all - mismatches >= ENOUGH_TRIES
-                    && (mismatches == 0 || mismatches >= ENOUGH_MISMATCHES);
-        }
+        return new RequestKinds(history, List.of()).verdict();
     }
 
     private static final class Echo implements NodeWorkload {
@@ -281,10 +231,16 @@ public final class NodeWorkloads {
                 return read(keys.toRead(turn));
             }
             long key = keys.toWrite(turn);
-            return kind < 4
-                    ? NodeRequest.of("write", "" + key, to, Body.of("write", "key", key, "value", to))
-                    : NodeRequest.of(
-                            "cas", "" + key, List.of(from, to), Body.of("cas", "key", key, "from", from, "to", to));
+            return kind < 4 ? write(key, to) : cas(key, from, to);
+        }
+
+        private static NodeRequest write(long key, long value) {
+            return NodeRequest.of("write", "" + key, value, Body.of("write", "key", key, "value", value));
+        }
+
+        private static NodeRequest cas(long key, long from, long to) {
+            return NodeRequest.of(
+                    "cas", "" + key, List.of(from, to), Body.of("cas", "key", key, "from", from, "to", to));
         }
 
         @Override
@@ -299,7 +255,7 @@ public final class NodeWorkloads {
 
         @Override
         public List<NodeRequest> finalRequests(String node) {
-            return keys.latest().stream().map(Registers::read).toList();
+            return keys.written().stream().map(Registers::read).toList();
         }
 
         @Override
@@ -313,6 +269,22 @@ public final class NodeWorkloads {
         }
 
         @Override
+        public Optional<DurabilityChecker.Data> data() {
+            return Optional.of(DurabilityChecker.Data.REGISTERS);
+        }
+
+        @Override
+        public List<String> requiredKinds() {
+            return List.of("read", "write", "cas");
+        }
+
+        @Override
+        public List<NodeRequest> demonstration(String kind, Supplier<Turn> turns) {
+            long key = keys.fresh();
+            return List.of(write(key, 1), cas(key, 1, 2), read(key));
+        }
+
+        @Override
         public Duration timeout() {
             return Duration.ofSeconds(1);
         }
@@ -323,12 +295,14 @@ public final class NodeWorkloads {
         private final int maxLength;
         private final Keys keys;
         private final Checker checker;
+        private final ConsistencyModel model;
 
         Transactions(String write, NodeProgram program, Checker checker) {
             this.write = write;
             this.maxLength = program.maxTxnLength();
             this.keys = new Keys(program, 5, 16);
             this.checker = checker;
+            this.model = program.consistency();
         }
 
         @Override
@@ -368,7 +342,7 @@ public final class NodeWorkloads {
 
         @Override
         public List<NodeRequest> finalRequests(String node) {
-            return keys.latest().stream()
+            return keys.written().stream()
                     .map(key -> request(List.of(read(key))))
                     .toList();
         }
@@ -381,6 +355,23 @@ public final class NodeWorkloads {
         @Override
         public Checker checker() {
             return checker;
+        }
+
+        @Override
+        public Optional<DurabilityChecker.Data> data() {
+            if (write.equals("append")) {
+                return Optional.of(DurabilityChecker.Data.LISTS);
+            }
+            // The weaker models can be kept by servers that accept writes during a partition, and merge them later.
+            return Optional.of(
+                    model.compareTo(ConsistencyModel.SNAPSHOT_ISOLATION) < 0
+                            ? DurabilityChecker.Data.MERGED_REGISTERS
+                            : DurabilityChecker.Data.REGISTERS);
+        }
+
+        @Override
+        public List<String> requiredKinds() {
+            return List.of(RequestKinds.WRITING_TXN);
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.raftkv.jepsen.real;
 
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
@@ -19,14 +22,18 @@ import io.raftkv.jepsen.run.World;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One run with servers as processes, in real time. */
 public final class RealRun implements World, Retelling {
+
+    private static final int MAX_NAMED = 4;
 
     private final Plan plan;
     private final RunContext context;
@@ -179,6 +186,7 @@ public final class RealRun implements World, Retelling {
     @Override
     public void judge(Verdict tested, List<Finding> findings) {
         target.judge(tested, findings);
+        findings.replaceAll(finding -> new Finding(finding.check(), withServers(finding.verdict())));
     }
 
     @Override
@@ -196,5 +204,27 @@ public final class RealRun implements World, Retelling {
     @Override
     public Map<String, String> logs() {
         return target.logs();
+    }
+
+    /** Says who was asked, and when, unless the checker does. */
+    private Verdict withServers(Verdict verdict) {
+        if (!(verdict instanceof Verdict.Invalid(var explanation, var kinds, var named))
+                || kinds.contains(DurabilityChecker.LOST)
+                || kinds.contains(DurabilityChecker.LAGGING)) {
+            return verdict;
+        }
+        List<Event> events = history().events();
+        String servers = named.stream()
+                .map(events::get)
+                .filter(event -> event.type() == EventType.OK)
+                .limit(MAX_NAMED)
+                .map(event -> String.format(
+                        Locale.ROOT,
+                        "\n  %s answered process %d at %.3f s",
+                        event.node(),
+                        event.process(),
+                        event.timeNanos() / 1e9))
+                .collect(Collectors.joining());
+        return new Verdict.Invalid(explanation + servers, kinds, named);
     }
 }

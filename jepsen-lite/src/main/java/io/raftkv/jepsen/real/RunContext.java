@@ -3,6 +3,11 @@ package io.raftkv.jepsen.real;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.raft.sim.Fault;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -10,4 +15,21 @@ import java.util.function.Consumer;
  *
  * @param progress receives a line from time to time
  */
-public record RunContext(Plan plan, TempDirectory temp, RunTimer timer, Recorder recorder, Consumer<String> progress) {}
+public record RunContext(Plan plan, TempDirectory temp, RunTimer timer, Recorder recorder, Consumer<String> progress) {
+
+    /** Linux doubles the time between two retransmissions up to this. */
+    private static final Duration MAX_RETRANSMISSION = Duration.ofSeconds(120);
+
+    /**
+     * How long a connection may stay silent after everything is healed. TCP waits about as long as its packets were lost, and
+     * may miss the gaps between partitions.
+     */
+    public Duration retransmissionDelay() {
+        return plan.schedule().steps().stream()
+                .filter(step -> step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping)
+                .map(step -> plan.spec().time().minus(step.at()))
+                .max(Comparator.naturalOrder())
+                .map(span -> Collections.min(List.of(span, MAX_RETRANSMISSION)))
+                .orElse(Duration.ZERO);
+    }
+}

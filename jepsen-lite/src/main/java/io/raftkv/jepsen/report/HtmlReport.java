@@ -193,6 +193,7 @@ public final class HtmlReport {
                 html.open("ul");
                 finding.details().forEach(detail -> html.element("li", detail));
                 html.close();
+                CycleDrawing.drawAll(html, finding);
             }
             html.close();
         }

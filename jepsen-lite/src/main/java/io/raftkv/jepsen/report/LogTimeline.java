@@ -43,16 +43,18 @@ final class LogTimeline {
                 .flatMap(finding -> finding.eventsAtFault().stream())
                 .distinct()
                 .map(events::get)
-                .map(event -> new Row(event.timeNanos(), "⚠ process " + event.process(), describe(event), "at-fault"))
+                .map(event -> new Row(
+                        event.timeNanos(),
+                        "⚠ process " + event.process() + (event.node() == null ? "" : " at " + event.node()),
+                        describe(event),
+                        "at-fault"))
                 .toList();
         var faults = events.stream()
                 .filter(Event::isNemesis)
                 .map(event -> new Row(event.timeNanos(), "nemesis", describeFault(event), "nemesis"))
                 .toList();
         long end = events.isEmpty() ? 0 : events.getLast().timeNanos();
-        var centers = blamed.isEmpty()
-                ? List.of(end)
-                : blamed.stream().map(Row::nanos).toList();
+        var centers = blamed.isEmpty() ? List.of(end) : centers(blamed, faults);
         var nearest = logged.stream()
                 .sorted(Comparator.comparingLong(row -> centers.stream()
                         .mapToLong(center -> Math.abs(center - row.nanos()))
@@ -82,6 +84,15 @@ final class LogTimeline {
                         .element("td", ValueText.shortened(row.text(), LONGEST_LINE), "class", "code")
                         .close());
         Tables.close(html);
+    }
+
+    /** A write is lost between the operations that prove the loss, most likely at a fault. */
+    private static List<Long> centers(List<Row> blamed, List<Row> faults) {
+        var span = blamed.stream().mapToLong(Row::nanos).summaryStatistics();
+        return Stream.concat(blamed.stream(), faults.stream())
+                .map(Row::nanos)
+                .filter(time -> time >= span.getMin() && time <= span.getMax())
+                .toList();
     }
 
     private static String describe(Event event) {

@@ -62,6 +62,12 @@ public final class ClientProcess {
         }
     }
 
+    /** Begins an operation whose events name the server that is asked. */
+    public void invoke(Invocation operation, String node) {
+        recorder.asks(number, node);
+        invoke(operation);
+    }
+
     /** Begins an operation. */
     public void invoke(Invocation operation) {
         pending = operation;

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.run;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
@@ -98,7 +99,11 @@ public final class Examination {
 
     /** The verdict of the workload's checker on the history. */
     public static Finding checked(Behaviour<?> behaviour, History history) {
-        var checker = behaviour.checker();
+        return checked(behaviour.checker(), history);
+    }
+
+    /** The verdict of a checker that is known to fit the history. */
+    public static Finding checked(Checker checker, History history) {
         try {
             return new Finding(checker.name(), checker.check(history));
         } catch (UnsuitableEventException wrong) {

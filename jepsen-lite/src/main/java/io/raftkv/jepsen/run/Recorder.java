@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class Recorder {
 
     private final LongSupplier clock;
     private final List<Event> events = new ArrayList<>();
+    private final Map<Integer, String> nodes = new ConcurrentHashMap<>();
 
     /**
      * Begins a history.
@@ -32,6 +34,11 @@ public final class Recorder {
      */
     public Recorder(LongSupplier clock) {
         this.clock = clock;
+    }
+
+    /** Names the server in the following events of a process. */
+    void asks(int process, String node) {
+        nodes.put(process, node);
     }
 
     /** Records that a client begins an operation. */
@@ -86,7 +93,15 @@ public final class Recorder {
 
     private void add(
             int process, EventType type, Invocation operation, @Nullable Object value, @Nullable String error) {
-        add(new Event(clock.getAsLong(), process, type, operation.function(), operation.key(), value, error));
+        add(new Event(
+                clock.getAsLong(),
+                process,
+                type,
+                operation.function(),
+                operation.key(),
+                value,
+                error,
+                nodes.get(process)));
     }
 
     private synchronized void add(Event event) {

@@ -60,7 +60,12 @@ public record SavedRun(String world, Plan plan, List<Finding> findings, int even
 
     /** Whether a history equals that of this run, event by event. */
     public boolean hasHistory(History history) {
-        return digest(history).equals(historyDigest);
+        // Files of earlier releases have the digest of events that name no server.
+        return digest(history).equals(historyDigest)
+                || digest(new History(history.events().stream()
+                                .map(event -> event.node(null))
+                                .toList()))
+                        .equals(historyDigest);
     }
 
     private static String digest(History history) {

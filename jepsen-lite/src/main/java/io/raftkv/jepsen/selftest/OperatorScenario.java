@@ -76,7 +76,7 @@ final class OperatorScenario {
 
     OperatorScenario(EtcdServers servers, TempDirectory temp) {
         this.servers = servers;
-        this.recovery = new EtcdRecovery(servers);
+        this.recovery = new EtcdRecovery(servers, Poll.LIMIT);
         this.temp = temp;
         this.config = configOf(servers.ids().stream().map(servers::endpoint).toList());
     }

@@ -6,15 +6,18 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.jepsen.checker.AppendChecker;
 import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,5 +122,19 @@ final class AppendWorkload implements Workload {
     @Override
     public Checker checker() {
         return new AppendChecker();
+    }
+
+    @Override
+    public List<Attempt> readBack() {
+        long lists = Math.ceilDiv(drawn, LISTS_AT_ONCE * TRANSACTIONS_PER_LIST) * LISTS_AT_ONCE;
+        return LongStream.range(0, lists)
+                .mapToObj(list -> List.of(new Micro("l" + list, null)))
+                .map(steps -> new Attempt("txn", null, asked(steps), store -> run(store, steps)))
+                .toList();
+    }
+
+    @Override
+    public Optional<DurabilityChecker.Data> data() {
+        return Optional.of(DurabilityChecker.Data.LISTS);
     }
 }

@@ -2,13 +2,16 @@ package io.raftkv.jepsen.workload;
 
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Limits;
 import io.raftkv.jepsen.checker.LinearizabilityChecker;
 import io.raftkv.jepsen.model.CasRegisterModel;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /**
  * Reads, writes and compare-and-swaps of a few registers, each of which must be linearizable. After a number of
@@ -73,5 +76,18 @@ final class RegisterWorkload implements Workload {
     @Override
     public Checker checker() {
         return new LinearizabilityChecker(new CasRegisterModel(), Limits.usual());
+    }
+
+    @Override
+    public List<Attempt> readBack() {
+        long keys = Math.ceilDiv(drawn, REGISTERS_AT_ONCE * OPERATIONS_PER_KEY) * REGISTERS_AT_ONCE;
+        return LongStream.range(0, keys)
+                .mapToObj(key -> read("r" + key, "r" + key, Long::valueOf))
+                .toList();
+    }
+
+    @Override
+    public Optional<DurabilityChecker.Data> data() {
+        return Optional.of(DurabilityChecker.Data.REGISTERS);
     }
 }

@@ -1,5 +1,8 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.jepsen.checker.DurabilityChecker;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of the clients of a key-value store. */
@@ -18,5 +21,15 @@ public interface Workload extends Behaviour<Attempt> {
     /** Root's password, which the tester needs for its own requests; null if the workload never enables authentication. */
     default @Nullable String rootPassword() {
         return null;
+    }
+
+    /** Reads of all keys that the clients have left behind and {@link #finalReads} omits. Each real server gets them at the end. */
+    default List<Attempt> readBack() {
+        return List.of();
+    }
+
+    /** What the {@link DurabilityChecker} must check after {@link #readBack}; empty if that reads nothing. */
+    default Optional<DurabilityChecker.Data> data() {
+        return Optional.empty();
     }
 }

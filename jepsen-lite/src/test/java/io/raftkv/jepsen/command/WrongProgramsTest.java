@@ -149,6 +149,27 @@ class WrongProgramsTest {
                 .contains("ended with: ");
     }
 
+    @ParameterizedTest
+    @CsvSource({"none, 0", "refuses-cas, 2", "refuses-matching-cas, 2", "says-different, 1"})
+    void evenTheShortestRunIsGoodOnlyAfterACasHasSucceeded(String bug, int status) {
+        ExampleRun run = run("lin-kv", bug, "--nodes 1 --clients 1 --time 1s --rate 3");
+
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(status);
+    }
+
+    @Test
+    void writesMustReachEveryNodeInTheWeakestModel() {
+        assertThat(run("txn-rw-register", "none", "--nodes 2 --time 1s --rate 20 --consistency-models read-uncommitted")
+                        .output())
+                .contains("violation: durability", "a replica lags", "limit of 30 s");
+    }
+
+    @Test
+    void aStaleReadNamesTheWriteThatItContradicts() {
+        assertThat(alone("lin-kv", "stale").output())
+                .contains("stale read: it contradicts the acknowledged write of process");
+    }
+
     @Test
     void nodesThatNeverServeAreNoted() {
         assertThat(run("echo", "only-n1", "--nodes 3 --time 2s").output())

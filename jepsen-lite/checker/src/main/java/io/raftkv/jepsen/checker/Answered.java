@@ -38,6 +38,11 @@ record Answered(Operation operation, Event completion) {
         return completion.function().equals(function);
     }
 
+    /** The server that answered. */
+    String node() {
+        return String.valueOf(completion.node());
+    }
+
     String key() {
         return String.valueOf(completion.key());
     }

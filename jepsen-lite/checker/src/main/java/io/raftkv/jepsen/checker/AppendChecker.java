@@ -107,7 +107,8 @@ public final class AppendChecker implements Checker {
     }
 
     private static Anomaly explained(String name, List<Dependency> cycle, List<ObservedTransaction> transactions) {
-        var text = new StringBuilder(name + ": a cycle of " + cycle.size() + " transactions");
+        var text = new StringBuilder(name + ": a cycle of " + cycle.size() + " transactions ("
+                + AnomalyNames.ofCycle(cycle, transactions) + ")");
         for (Dependency edge : cycle) {
             text.append("\n  T" + edge.from() + ": "
                     + Explanations.of(transactions.get(edge.from()).operation()));
@@ -115,6 +116,14 @@ public final class AppendChecker implements Checker {
         for (Dependency edge : cycle) {
             String kind = edge.kind().name().toLowerCase(Locale.ROOT);
             text.append("\n  T" + edge.from() + " before T" + edge.to() + " (" + kind + "): " + edge.reason());
+        }
+        for (Dependency edge : cycle) {
+            ObservedTransaction writer = transactions.get(edge.to());
+            if (edge.kind() == Dependency.Kind.RW && writer.isAcknowledged()) {
+                text.append("\n  T" + edge.from() + " misses the write of T" + edge.to()
+                        + ", which was acknowledged in event "
+                        + writer.operation().completedAt());
+            }
         }
         return new Anomaly(
                 name,

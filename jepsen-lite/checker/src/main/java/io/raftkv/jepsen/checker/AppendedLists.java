@@ -253,7 +253,8 @@ final class AppendedLists implements Versions {
     private void anomaly(String name, int number, Read read, String how) {
         Operation reader = transactions.get(number).operation();
         String text = name + ": T" + number + " (" + Explanations.of(reader) + ") read "
-                + Explanations.cut(read.values().toString()) + " at key " + read.key() + " " + how;
+                + Explanations.cut(read.values().toString()) + " at key " + read.key() + " " + how
+                + AnomalyNames.ofRead(name);
         anomalies.add(new Anomaly(name, text, List.of(reader)));
     }
 }

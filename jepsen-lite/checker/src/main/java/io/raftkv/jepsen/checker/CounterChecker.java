@@ -6,6 +6,7 @@ import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Arguments;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.math.BigInteger;
+import java.util.ArrayList;
 
 /**
  * Checks a counter whose copies may lag behind. The last {@code final-read} of each node, whose key is the node's name, must
@@ -44,13 +45,24 @@ public final class CounterChecker implements Checker {
         }
         long most = least + possible.bitLength() - 1;
         var finalReads = Answered.finalReads(Answered.in(history));
+        var right = new ArrayList<String>();
+        var wrong = new ArrayList<Answered>();
         for (Answered read : finalReads) {
             long value = read.answer(Long.class, "a whole number");
             if (value < least || value > most || !possible.testBit((int) (value - least))) {
-                String what = read.key() + " has " + value + " at the end, but the additions give "
-                        + (least == most ? least : "one of the sums from " + least + " to " + most);
-                return Explanations.violation("wrong sum", what, read.operation());
+                wrong.add(read);
+            } else {
+                right.add(read.key());
             }
+        }
+        if (!wrong.isEmpty()) {
+            Answered read = wrong.getFirst();
+            String what = read.key() + " has " + read.answer() + " at the end, but the additions give "
+                    + (least == most ? least : "one of the sums from " + least + " to " + most)
+                    + (right.isEmpty()
+                            ? "\n  wrong everywhere: no final read has such a sum"
+                            : "\n  a replica lags or differs: the sum is right at " + String.join(", ", right));
+            return Explanations.violation("wrong sum", what, read.operation());
         }
         if (acknowledged == 0 || finalReads.isEmpty()) {
             return new Verdict.Unknown(

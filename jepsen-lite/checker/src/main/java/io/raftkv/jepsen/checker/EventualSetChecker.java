@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +58,11 @@ public final class EventualSetChecker implements Checker {
                 }
             }
         }
-        return finalVerdict(acknowledged, Answered.finalReads(answered), missedFor);
+        return finalVerdict(history, acknowledged, Answered.finalReads(answered), missedFor);
     }
 
-    private static Verdict finalVerdict(List<Answered> acknowledged, Collection<Answered> finalReads, long[] missedFor)
+    private static Verdict finalVerdict(
+            History history, List<Answered> acknowledged, Collection<Answered> finalReads, long[] missedFor)
             throws UnsuitableEventException {
         for (Answered read : finalReads) {
             var seen = elements(read);
@@ -72,7 +74,7 @@ public final class EventualSetChecker implements Checker {
                         + " acknowledged elements at the end: "
                         + Explanations.cut(
                                 lost.stream().map(Answered::argument).toList().toString());
-                return Explanations.violation("lost", what, lost.getFirst().operation(), read.operation());
+                return violation(history, what, lost, read, finalReads);
             }
         }
         if (acknowledged.isEmpty() || finalReads.isEmpty()) {
@@ -83,6 +85,27 @@ public final class EventualSetChecker implements Checker {
         return new Verdict.Valid(acknowledged.size() + " acknowledged elements reached " + finalReads.size()
                 + " nodes; reads missed them for " + missedFor[missedFor.length / 2] / 1_000_000
                 + " ms (median), and at most for " + missedFor[missedFor.length - 1] / 1_000_000 + " ms");
+    }
+
+    /** Explains the first element that is lost everywhere, or else the first that this node lacks. */
+    private static Verdict violation(
+            History history, String headline, List<Answered> lacking, Answered read, Collection<Answered> finalReads)
+            throws UnsuitableEventException {
+        var anywhere = new HashSet<Object>();
+        for (Answered each : finalReads) {
+            anywhere.addAll(elements(each));
+        }
+        Answered add = lacking.stream()
+                .filter(each -> !anywhere.contains(each.argument()))
+                .findFirst()
+                .orElse(lacking.getFirst());
+        Predicate<Answered> shows =
+                each -> each.answer() instanceof List<?> elements && elements.contains(add.argument());
+        var holders = finalReads.stream().filter(shows).map(Answered::key).toList();
+        var reads =
+                Answered.in(history).stream().filter(each -> !each.is("add")).toList();
+        return new MissingWrite(add, read.key(), read, holders)
+                .explain(DurabilityChecker.LOST, headline, history, reads, shows.negate());
     }
 
     private static Set<?> elements(Answered read) throws UnsuitableEventException {

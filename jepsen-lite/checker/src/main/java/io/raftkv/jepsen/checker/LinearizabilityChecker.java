@@ -4,6 +4,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Model;
 import io.raftkv.jepsen.model.MvccModel;
+import io.raftkv.jepsen.model.Register;
 import io.raftkv.jepsen.model.SetModel;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.time.Duration;
@@ -45,9 +46,13 @@ public record LinearizabilityChecker(Model<?> model, Limits limits) implements C
         return switch (judge(history)) {
             case Linearizability.Linearizable linearizable ->
                 new Verdict.Valid(operations + " operations are linearizable as " + model.name());
-            case Linearizability.NotLinearizable violation ->
-                new Verdict.Invalid(
+            case Linearizability.NotLinearizable violation -> {
+                var invalid = new Verdict.Invalid(
                         violation.explanation(), Set.of(), Explanations.events(List.of(violation.blocked())));
+                yield model.initialState() instanceof Register
+                        ? StaleRead.explain(invalid, violation.blocked(), history)
+                        : invalid;
+            }
             case Linearizability.Unknown unknown -> new Verdict.Unknown(unknown.reason());
         };
     }

@@ -131,7 +131,8 @@ final class WrittenRegisters implements Versions {
     private void anomaly(String name, int number, Version read, String how) {
         Operation reader = transactions.get(number).operation();
         String text = name + ": T" + number + " (" + Explanations.of(reader) + ") read "
-                + Explanations.cut(String.valueOf(read.value())) + " at key " + read.key() + " " + how;
+                + Explanations.cut(String.valueOf(read.value())) + " at key " + read.key() + " " + how
+                + AnomalyNames.ofRead(name);
         anomalies.add(new Anomaly(name, text, List.of(reader)));
     }
 

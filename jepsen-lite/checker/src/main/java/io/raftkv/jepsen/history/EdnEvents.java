@@ -60,6 +60,9 @@ final class EdnEvents implements EventFormat {
         if (event.error() != null) {
             EdnText.write(event.error(), to.append(", :error "));
         }
+        if (event.node() != null) {
+            EdnText.write(event.node(), to.append(", :node "));
+        }
         to.append('}');
     }
 }

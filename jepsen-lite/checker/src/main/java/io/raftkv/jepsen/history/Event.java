@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the argument or the answer, as plain data: null, Boolean, Long, String, List, and Map with String keys;
  *     BigInteger beyond 64 bits, and BigDecimal for fractions
  * @param error why the operation failed or is unknown, for people; null if there is nothing to say
+ * @param node the server that the client asked; null if the history does not say
  */
 public record Event(
         long timeNanos,
@@ -24,7 +25,8 @@ public record Event(
         String function,
         @Nullable String key,
         @Nullable Object value,
-        @Nullable String error) {
+        @Nullable String error,
+        @Nullable String node) {
 
     /** The process number of events about faults. */
     public static final int NEMESIS = -1;
@@ -33,6 +35,23 @@ public record Event(
     public Event {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(function, "function");
+    }
+
+    /** An event that names no server. */
+    public Event(
+            long timeNanos,
+            int process,
+            EventType type,
+            String function,
+            @Nullable String key,
+            @Nullable Object value,
+            @Nullable String error) {
+        this(timeNanos, process, type, function, key, value, error, null);
+    }
+
+    /** The same event at another server, or with null at none. */
+    public Event node(@Nullable String other) {
+        return new Event(timeNanos, process, type, function, key, value, error, other);
     }
 
     /** Whether the event is about a fault and not about a client. */

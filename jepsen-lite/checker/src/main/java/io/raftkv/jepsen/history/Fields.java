@@ -18,6 +18,7 @@ final class Fields {
     static final String KEY = "key";
     static final String VALUE = "value";
     static final String ERROR = "error";
+    static final String NODE = "node";
     static final String NEMESIS = "nemesis";
 
     private static final Set<String> NAMES = Set.of(TIME, PROCESS, TYPE, FUNCTION, KEY, VALUE, ERROR);
@@ -48,7 +49,8 @@ final class Fields {
                 function,
                 key(fields.get(KEY)),
                 plain(value),
-                text(error));
+                text(error),
+                text(fields.get(NODE)));
     }
 
     /**

@@ -58,7 +58,8 @@ public final class IndependentKeys {
                     event.function(),
                     key,
                     hasKey ? valueIn(event.value()) : event.value(),
-                    event.error()));
+                    event.error(),
+                    event.node()));
         }
         return split;
     }

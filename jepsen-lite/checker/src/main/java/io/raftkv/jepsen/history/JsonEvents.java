@@ -133,6 +133,9 @@ final class JsonEvents implements EventFormat {
             if (event.error() != null) {
                 json.name(Fields.ERROR).value(event.error());
             }
+            if (event.node() != null) {
+                json.name(Fields.NODE).value(event.node());
+            }
             json.endObject();
         } catch (IOException e) {
             throw new UncheckedIOException("a string cannot fail to be written", e);

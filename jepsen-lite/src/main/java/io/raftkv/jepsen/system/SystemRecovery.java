@@ -1,0 +1,245 @@
+package io.raftkv.jepsen.system;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.model.UnsuitableEventException;
+import io.raftkv.jepsen.node.NodeRequest;
+import io.raftkv.jepsen.node.NodeWorkload;
+import io.raftkv.jepsen.node.ReadBack;
+import io.raftkv.jepsen.node.RequestKinds;
+import io.raftkv.jepsen.os.Poll;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.real.RunContext;
+import io.raftkv.jepsen.run.ClientProcess;
+import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/** Checks that a described system serves again after the last fault, and reads everything back. For one thread. */
+final class SystemRecovery {
+
+    /** How long servers that may lag behind have to agree, once they serve again. */
+    private static final Duration TO_CONVERGE = Poll.LIMIT.dividedBy(3);
+
+    private static final String NO_WRITE = "no server has accepted a write";
+
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(500);
+
+    /** Pauses between rounds of reads grow to this part of the time so far, which keeps the history short. */
+    private static final int PAUSE_SHARE = 5;
+
+    private final RunContext run;
+    private final NodeWorkload workload;
+    private final SystemServers servers;
+    private final SystemClients clients;
+    private final Duration toServe;
+    private final Duration toConverge;
+
+    /** One for each server, which uses the client with the same index. */
+    private final List<ClientProcess> readers;
+
+    private boolean hasWrittenAgain;
+
+    /** The servers that answered the latest final reads. */
+    private Set<String> answering = Set.of();
+
+    private UnaryOperator<Verdict> withLimit = UnaryOperator.identity();
+
+    SystemRecovery(RunContext run, NodeWorkload workload, SystemServers servers, SystemClients clients) {
+        this.run = run;
+        this.workload = workload;
+        this.servers = servers;
+        this.clients = clients;
+        this.toServe = Poll.LIMIT.plus(run.retransmissionDelay());
+        this.toConverge = TO_CONVERGE.plus(run.retransmissionDelay());
+        TestSpec spec = run.plan().spec();
+        // The numbers of these processes follow those of the clients, and never meet them as both count up.
+        int round = Operations.processesPerRound(spec.clients());
+        this.readers = IntStream.range(0, spec.nodes())
+                .mapToObj(i -> new ClientProcess(run.recorder(), spec.clients() + i * round, spec.nodes() * round))
+                .toList();
+    }
+
+    /** Adds the findings about the recovery, about durability, and about servers that have not answered. */
+    void checkRecovery(List<Finding> findings) {
+        run.progress()
+                .accept("everything is healed; waiting for the final reads, " + toServe.toSeconds() + " s at most");
+        String failure = Poll.untilPasses(toServe, this::whyNotServing, run.progress());
+        Verdict verdict = failure.isEmpty() ? converge(findings) : notRecovered(failure);
+        findings.addFirst(new Finding("recovery", verdict));
+        clients.answers()
+                .verdict(answering)
+                .ifPresent(answers -> findings.add(new Finding(SystemWorld.ANSWERS, answers)));
+    }
+
+    private String whyNotServing() {
+        servers.ids().forEach(servers::restart);
+        return servers.ids().stream()
+                .map(servers::whyNotReady)
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElseGet(this::readFinally);
+    }
+
+    /** Repeats the final reads while a replica may still catch up. The checkers judge the last answers. */
+    private Verdict converge(List<Finding> findings) {
+        Set<String> expected = ServerAnswers.servingTogether(history());
+        long begun = run.timer().now();
+        for (int round = 0; ; round++) {
+            String silence = workload.converges() ? confirm() : "";
+            var data = ReadBack.of(workload, check(), history(), answering);
+            List<String> absent = expected.stream()
+                    .filter(server -> !answering.contains(server))
+                    .toList();
+            boolean awaitsServer = data.isGood() && !absent.isEmpty();
+            Duration limit = awaitsServer ? toServe : toConverge;
+            Duration waited = Duration.ofNanos(run.timer().now() - begun);
+            if (waited.compareTo(limit) >= 0 || (silence.isEmpty() && !awaitsServer && !data.mayHeal())) {
+                data.finding(toConverge).ifPresent(findings::add);
+                withLimit = verdict -> data.withLimit(verdict, toConverge);
+                if (data.isGood() && !workload.converges()) {
+                    demonstrateUnluckyKinds();
+                }
+                return recovered(silence, awaitsServer ? absent : List.of());
+            }
+            if (round == 1) {
+                run.progress()
+                        .accept("waiting for all servers to have all writes, " + limit.toSeconds() + " s at most");
+            }
+            Poll.pause(
+                    Collections.min(List.of(SHORTEST_PAUSE.plus(waited.dividedBy(PAUSE_SHARE)), limit.minus(waited))));
+            var unused = readFinally();
+        }
+    }
+
+    /** A server that stays away is no violation, because some systems need an operator to take it back. */
+    private Verdict recovered(String silence, List<String> absent) {
+        if (!silence.isEmpty()) {
+            return new Verdict.Invalid("the final reads were right once, but " + silence);
+        }
+        return absent.isEmpty()
+                ? new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded")
+                : new Verdict.Unknown(String.join(", ", absent)
+                        + " served before the faults, but did not answer the final reads within " + toServe.toSeconds()
+                        + " s");
+    }
+
+    /** Asks again while the answers are right. Returns the reason if it asked and no round was answered, else "". */
+    private String confirm() {
+        var failures = new ArrayList<String>();
+        while (failures.size() < NodeWorkload.CONFIRMATIONS && check() instanceof Verdict.Valid) {
+            failures.add(readFinally());
+        }
+        return failures.isEmpty() || failures.contains("") ? "" : failures.getLast();
+    }
+
+    /** If writes never worked, the client is the likely cause, and the faults are not. */
+    private Verdict notRecovered(String failure) {
+        return !NodeRequest.hasWritten(history()) && failure.startsWith(NO_WRITE)
+                ? new Verdict.Unknown("before and after the faults, " + failure + "; see logs/clients.log")
+                : new Verdict.Invalid(toServe.toSeconds() + " s after the last fault was healed, " + failure);
+    }
+
+    /** Asks each server. One that answers everything is enough, because many systems serve only at their leader. */
+    private String readFinally() {
+        String silence = clients.whyNoneServes();
+        if (!silence.isEmpty()) {
+            return silence;
+        }
+        for (int i = 0; i < readers.size() && !hasWrittenAgain; i++) {
+            hasWrittenAgain =
+                    clients.perform(i, readers.get(i), workload.anyWrite(clients.lastTurns())) == EventType.OK;
+        }
+        if (!hasWrittenAgain) {
+            return NO_WRITE + Examination.lastError(history());
+        }
+        var answered = new HashSet<String>();
+        for (int i = 0; i < readers.size(); i++) {
+            if (answersAll(i, workload.finalRequests(nameOf(i)))) {
+                answered.add(nameOf(i));
+            }
+        }
+        if (answered.isEmpty()) {
+            return "no server has answered all final reads" + Examination.lastError(history());
+        }
+        answering = answered;
+        return "";
+    }
+
+    private boolean answersAll(int server, List<NodeRequest> requests) {
+        int tries = 1;
+        for (NodeRequest request : requests) {
+            EventType outcome = EventType.FAIL;
+            for (int i = 0; i < tries && outcome == EventType.FAIL; i++) {
+                outcome = clients.perform(server, readers.get(server), request);
+            }
+            if (outcome != EventType.OK) {
+                return false;
+            }
+            tries = NodeWorkload.FINAL_TRIES;
+        }
+        return true;
+    }
+
+    private String nameOf(int server) {
+        return servers.place(server + 1L).name();
+    }
+
+    /** Gives the kinds of requests that have not succeeded yet a chance at quiet servers. */
+    private void demonstrateUnluckyKinds() {
+        for (String kind : kinds().unlucky()) {
+            for (int i = 0;
+                    i < NodeWorkload.FINAL_TRIES * readers.size()
+                            && kinds().unlucky().contains(kind);
+                    i++) {
+                var unused = answersAll(i % readers.size(), workload.demonstration(kind, clients.lastTurns()));
+            }
+        }
+    }
+
+    private RequestKinds kinds() {
+        return new RequestKinds(history(), workload.requiredKinds());
+    }
+
+    /** Adds the findings about the whole history. */
+    void judge(Verdict tested, List<Finding> findings) {
+        findings.add(new Finding("test", Examination.both(tested, kinds().verdict())));
+        findings.add(new Finding(workload.checker().name(), withLimit.apply(check())));
+    }
+
+    private Verdict check() {
+        try {
+            return workload.checker().check(history());
+        } catch (UnsuitableEventException wrong) {
+            throw new HarnessException("an answer of a client does not fit the workload: " + wrong.getMessage(), wrong);
+        }
+    }
+
+    /** A deposed leader may answer once with old data, and then no more. That read was not final. */
+    History history() {
+        return new History(run.recorder().history().events().stream()
+                .map(event -> event.function().equals("final-read") && !answering.contains(event.key())
+                        ? new Event(
+                                event.timeNanos(),
+                                event.process(),
+                                event.type(),
+                                "read",
+                                event.key(),
+                                event.value(),
+                                event.error(),
+                                event.node())
+                        : event)
+                .toList());
+    }
+}
