@@ -200,6 +200,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Otherwise each violation that a test provokes would be added to the page of the job. -->
+          <excludedEnvironmentVariables>GITHUB_STEP_SUMMARY</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <!-- On a busy machine, programs take long to start. -->
             <raftkv.jepsen.patience>600</raftkv.jepsen.patience>
@@ -216,6 +218,8 @@
           </execution>
         </executions>
         <configuration>
+          <!-- Otherwise each violation that a test provokes would be added to the page of the job. -->
+          <excludedEnvironmentVariables>GITHUB_STEP_SUMMARY</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <!-- On a busy machine, servers take long to start. -->
             <raftkv.jepsen.patience>600</raftkv.jepsen.patience>

@@ -18,7 +18,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y iproute2 nftables
       - run: mkdir .raft-kv && curl -fsSL "$RAFT_KV_ARCHIVE" | tar -xz -C .raft-kv --strip-components=1
       # Each run of the workflow tries other seeds.
-      - run: .raft-kv/jepsen-lite/bin/jepsen-lite run --system system.yaml --within 5m --seed "${GITHUB_RUN_NUMBER}001" --report report
+      - run: .raft-kv/jepsen-lite/bin/jepsen-lite run --system system.yaml --seed "${GITHUB_RUN_NUMBER}001" --report report
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: report, path: report }

@@ -27,4 +27,4 @@ leader: python3 client.py ${address} ${port} leader
 client: python3 client.py ${address} ${port}
 workload: lin-kv                    # or g-set, g-counter, pn-counter, txn-list-append, txn-rw-register, unique-ids
 consistency: linearizable
-# faults: [partition, kill, pause]  # what a search chooses from
+# faults: [partition, kill, pause]  # what a search must try

@@ -9,6 +9,7 @@ import io.raftkv.raft.storage.FileTrouble;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
@@ -88,6 +89,9 @@ public final class JepsenLite {
      * 1 would mean a violation.
      */
     private static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed) {
+        if (e instanceof UncheckedIOException wrapper && wrapper.getCause() != null) {
+            return failed(wrapper.getCause(), command, parsed);
+        }
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof HarnessException missing) {
                 command.getErr().println(command.getCommandSpec().qualifiedName(" ") + ": " + missing.getMessage());

@@ -3,11 +3,12 @@ package io.raftkv.jepsen.command;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.selftest.SelfTest;
 import io.raftkv.jepsen.workload.Workloads;
 import picocli.CommandLine.Command;
 
 /** {@code jepsen-lite list}: prints the workloads and the faults. */
-@Command(name = "list", description = "Lists workloads, nemeses and models.")
+@Command(name = "list", description = "Lists workloads, nemeses, checks and models.")
 final class ListCommand extends Subcommand {
 
     @Override
@@ -24,6 +25,11 @@ final class ListCommand extends Subcommand {
         out().println();
         out().println("Other nemeses for --world process:");
         Nemeses.ofProcesses().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
+        out().println();
+        out().println("Checks of this project's server that only some runs have (select them with --checks):");
+        for (SelfTest test : SelfTest.values()) {
+            print(test.toString(), test.description());
+        }
         out().println();
         out().println("Workloads for programs (--node):");
         NodeWorkloads.descriptions().forEach(this::print);

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.campaign.RunReport;
 import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.run.Latency;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -9,6 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -110,12 +114,10 @@ final class NodeFlags {
             description = "print the program's messages after each run")
     private boolean[] printsMessages = {};
 
-    boolean printsMessages() {
-        return printsMessages.length > 0;
-    }
-
-    boolean printsLogs() {
-        return printsLogs;
+    Set<RunReport.Echo> echo() {
+        return Stream.of(RunReport.Echo.values())
+                .filter(part -> part == RunReport.Echo.LOGS ? printsLogs : printsMessages.length > 0)
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -1,12 +1,10 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.campaign.Outcome;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
-import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,9 +24,7 @@ final class ReplayCommand extends Subcommand {
     public Integer call() {
         SavedRun saved = SavedRuns.read(file, command());
         long begin = System.nanoTime();
-        ReplayableWorld world = saved.plan().spec().program() == null
-                ? SimulatedWorld.of(saved.plan(), Build.CORRECT)
-                : NodeWorld.of(out()::println).open(saved.plan(), () -> false);
+        ReplayableWorld world = SavedRuns.worldOf(saved.plan(), out()::println);
         TestResult result = Runner.run(world);
         var now = new Outcome(result);
         now.printSummary(out(), (System.nanoTime() - begin) / 1e9);
@@ -47,6 +43,6 @@ final class ReplayCommand extends Subcommand {
         if (!result.isGood()) {
             now.explain(out());
         }
-        return now.exitCode();
+        return JepsenLite.exitCode(result.conclusion());
     }
 }

@@ -1,24 +1,26 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.campaign.Campaign;
+import io.raftkv.jepsen.campaign.Coverage;
+import io.raftkv.jepsen.campaign.RunReport;
+import io.raftkv.jepsen.campaign.Worlds;
+import io.raftkv.jepsen.checker.Conclusion;
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.node.NodeDraw;
-import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.report.CiReport;
-import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
-import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.run.World;
-import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedWorld;
+import io.raftkv.jepsen.selftest.SelfTest;
 import io.raftkv.jepsen.system.SystemDescription;
 import io.raftkv.jepsen.system.SystemFile;
 import io.raftkv.jepsen.system.SystemWorld;
@@ -27,10 +29,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.LongStream;
+import java.util.Objects;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,8 +61,10 @@ final class RunCommand extends Subcommand {
     private static final String SIMULATION = SavedRun.SIMULATION;
     private static final String PROCESSES = "process";
     private static final Duration USUAL_SEARCH = Duration.ofMinutes(10);
-    private static final Duration SEARCH_OF_SYSTEM = Duration.ofMinutes(2);
-    private static final Duration TO_SHRINK = Duration.ofMinutes(3);
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+
+    /** The usual time to start the servers of a system, and to read everything back. */
+    private static final Duration OVERHEAD_OF_RUN = Duration.ofSeconds(5);
 
     /** With one of these flags and without --within, there is one test, which they describe. */
     private static final List<String> OF_ONE_TEST = List.of(
@@ -76,8 +80,8 @@ final class RunCommand extends Subcommand {
             "--runs",
             "--conditions");
 
-    private static final List<String> NOT_FOR_SYSTEMS =
-            List.of("--world", "--conditions", "--node", "--target", "--command", "--endpoints", "--clocks");
+    private static final List<String> NOT_FOR_SYSTEMS = List.of(
+            "--world", "--conditions", "--node", "--target", "--command", "--endpoints", "--clocks", "--checks");
 
     /** They only restrict a search. */
     private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis");
@@ -112,20 +116,36 @@ final class RunCommand extends Subcommand {
             paramLabel = "DIR",
             description =
                     "directory for the page, the history, the faults and run.json of the last run; a search writes"
-                            + " them only for a violation")
+                            + " them only for a violation. junit.xml and summary.md are always written")
     private @Nullable Path report;
 
     @Option(
             names = "--system",
             paramLabel = "FILE",
             description =
-                    "test the real servers that this YAML file describes; init writes an example. Without other flags, a search of 2m")
+                    "test the real servers that this YAML file describes; init writes an example. Without other flags, a search until each kind of fault has taken effect")
     private @Nullable Path system;
 
-    @Option(
-            names = "--no-shrink",
-            description = "with --system: after a search has found a violation, do not look for a shorter schedule")
+    @Option(names = "--no-shrink", description = "after a search has found a violation, do not look for a smaller run")
     private boolean skipsShrinking;
+
+    @Option(names = "--shrink", description = "look for a smaller run also after a violation outside a search")
+    private boolean shrinks;
+
+    @Option(
+            names = "--require-plan",
+            description = "the verdict is unknown if --within ends a search before it has tried everything")
+    private boolean requiresPlan;
+
+    @Option(
+            names = "--checks",
+            split = ",",
+            paramLabel = "NAME",
+            description = "checks of this project's server that each run must have, whatever its seed; see list")
+    private List<String> checks = List.of();
+
+    /** Where runs of etcd-like servers leave their output; null to discard it. */
+    private @Nullable Path serverLogs;
 
     @Mixin
     private final TestFlags flags = new TestFlags();
@@ -149,13 +169,11 @@ final class RunCommand extends Subcommand {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
         try (var unused = report == null ? null : reserve(report)) {
-            if (system == null) {
-                warnOfEarlier(CiReport.JUNIT_FILE, "; only --system writes it");
-            }
-            warnOfEarlier(SystemSearch.SHRUNK, ", until a shrink replaces it");
-            warnOfEarlier(SystemSearch.UNCONFIRMED, ", until a search replaces it");
-            warnOfEarlier(SystemSearch.ERROR_LOGS, ", until another error replaces it");
-            return runTests();
+            warnOfEarlier(RunReport.SHRUNK, ", until a shrink replaces it");
+            warnOfEarlier(RunReport.UNCONFIRMED, "; a search adds to it");
+            warnOfEarlier(RunReport.WARNINGS, "; a search adds to it");
+            warnOfEarlier(RunReport.ERROR_LOGS, ", until another error replaces it");
+            return JepsenLite.exitCode(runTests());
         }
     }
 
@@ -165,10 +183,10 @@ final class RunCommand extends Subcommand {
         }
     }
 
-    private int runTests() throws IOException, InterruptedException {
-        if (system != null && report != null) {
+    private Conclusion runTests() throws IOException, InterruptedException {
+        if (report != null) {
             // From here on, no error may leave the verdict of an earlier command for CI to find.
-            new CiReport(system.toString()).unfinished().writeTo(report);
+            new CiReport(Objects.toString(system, "jepsen-lite")).unfinished().writeTo(report);
         }
         if (runs < 1) {
             throw badUsage("--runs is " + runs + ", but must be at least 1: nothing would be tested");
@@ -176,42 +194,52 @@ final class RunCommand extends Subcommand {
         flags.requireOneSourceOfFaults();
         if (system != null) {
             return test(system);
-        } else if (skipsShrinking) {
-            throw badUsage("--no-shrink: only with --system");
         }
         NodeProgram program = program();
         if (program != null) {
             return test(program);
         }
-        if (within != null || OF_ONE_TEST.stream().noneMatch(this::isGiven)) {
-            return search(within == null ? USUAL_SEARCH : within);
+        for (String name : checks) {
+            if (validated(() -> SelfTest.named(name)).needsProcesses() != world.equals(PROCESSES)) {
+                throw badUsage("--checks " + name + ": not with --world " + world);
+            }
         }
-        return runEach(flags.first(null, processFlags.howManyRun()), this::worldOf);
+        boolean isSearch = within != null || OF_ONE_TEST.stream().noneMatch(this::isGiven);
+        try (var temp = isSearch || shrinks ? TempDirectory.open() : null) {
+            // With several runs, a later one must not replace the logs in the report.
+            serverLogs = temp != null
+                    ? temp.path().resolve(RunReport.LOGS)
+                    : report == null ? null : report.resolve(RunReport.LOGS);
+            ProcessOptions options = validated(() -> processFlags.options(serverLogs));
+            return isSearch
+                    ? search(within == null ? USUAL_SEARCH : within, options)
+                    : runEach(
+                            options.program().name(),
+                            flags.first(null, processFlags.howManyRun()),
+                            world.equals(PROCESSES) ? processes(options) : SavedRuns::worldOf);
+        }
     }
 
-    /** Runs a test for successive seeds until one is not good, and returns the exit code. */
-    private int runEach(TestSpec first, Function<Plan, World> worlds) throws IOException {
-        RunReport files = reportOfRun();
-        for (int run = 1; ; run++) {
-            TestSpec test = first.seed(first.seed() + run - 1);
-            long begin = System.nanoTime();
-            World where = worlds.apply(Plan.of(test, flags.scheduleOf(test)));
-            TestResult result = files.run(where);
-            if (nodeFlags.printsMessages()
-                    && where instanceof ReplayableWorld done
-                    && done.retelling() instanceof NodeResult nodes) {
-                nodes.messageLines().forEach(out()::println);
-            }
-            new Outcome(result).printSummary(out(), (System.nanoTime() - begin) / 1e9);
-            if (run == runs && result.isGood() && test.program() != null) {
-                result.findings()
-                        .forEach(finding -> out().println("good: " + finding.check() + ": "
-                                + finding.verdict().explanation()));
-            }
-            if (run == runs || !result.isGood()) {
-                return files.conclude(where, result);
-            }
-        }
+    /** Runs a test for successive seeds until one is not good. */
+    private Conclusion runEach(String title, TestSpec first, Worlds worlds) throws IOException, InterruptedException {
+        return new Campaign(
+                        title,
+                        options(first.seed(), null, shrinks),
+                        Coverage.ofRandom(List.of()),
+                        reportOfRun(processFlags.text()))
+                .runEach(worlds, seed -> planOf(first.seed(seed)), runs);
+    }
+
+    private Plan planOf(TestSpec test) {
+        return Plan.of(test.checks(checks), flags.scheduleOf(test));
+    }
+
+    private Campaign.Options options(long firstSeed, @Nullable Duration time, boolean shrinksFailure) {
+        return new Campaign.Options(firstSeed, time, shrinksFailure && !skipsShrinking, requiresPlan);
+    }
+
+    private Campaign searchOf(String title, long firstSeed, Duration time, Coverage plan) {
+        return new Campaign(title, options(firstSeed, time, true), plan, reportOfRun(processFlags.text()));
     }
 
     private @Nullable NodeProgram program() {
@@ -221,7 +249,7 @@ final class RunCommand extends Subcommand {
         } catch (IllegalArgumentException wrong) {
             throw badUsage(String.valueOf(wrong.getMessage()));
         }
-        for (String flag : program == null ? NodeFlags.NEED_A_PROGRAM : List.of("--world")) {
+        for (String flag : program == null ? NodeFlags.NEED_A_PROGRAM : List.of("--world", "--checks")) {
             if (isGiven(flag)) {
                 throw badUsage(flag + (program == null ? ": only with --node" : ": not with --node"));
             }
@@ -232,7 +260,7 @@ final class RunCommand extends Subcommand {
         return program;
     }
 
-    private int test(NodeProgram program) throws IOException, InterruptedException {
+    private Conclusion test(NodeProgram program) throws IOException, InterruptedException {
         if (!isGiven("--workload")) {
             throw badUsage("--node needs --workload: one of "
                     + String.join(", ", NodeWorkloads.descriptions().keySet()));
@@ -247,13 +275,16 @@ final class RunCommand extends Subcommand {
         } catch (IllegalArgumentException wrong) {
             throw badUsage(String.valueOf(wrong.getMessage()));
         }
-        return within == null
-                ? runEach(first, plan -> NodeWorld.of(err()::println).open(plan, () -> false))
-                : new SearchRun(reportOfRun(), first.seed(), within)
-                        .searchPrograms(new NodeDraw(first, flags.drawnParts()));
+        if (within == null) {
+            return runEach(program.commandText(), first, (plan, progress) -> SavedRuns.worldOf(plan, err()::println));
+        }
+        var draw = new NodeDraw(first, flags.drawnParts());
+        Campaign campaign = searchOf(program.commandText(), first.seed(), within, Coverage.ofRandom(draw.kinds()));
+        return campaign.search(
+                (plan, progress) -> NodeWorld.of(line -> {}).open(plan, campaign::isOver), draw::test, CORES);
     }
 
-    private int test(Path file) throws IOException {
+    private Conclusion test(Path file) throws IOException, InterruptedException {
         for (String flag : Stream.concat(NOT_FOR_SYSTEMS.stream(), NodeFlags.NEED_A_PROGRAM.stream())
                 .toList()) {
             if (isGiven(flag)) {
@@ -265,40 +296,63 @@ final class RunCommand extends Subcommand {
         }
         SystemDescription description = validated(() -> SystemFile.read(file));
         var network = isGiven("--network") ? validated(processFlags::networkKind) : null;
-        var systemWorld = SystemWorld.of(description, network, null, err()::println);
-        String networkFlag = network == NetworkKind.PROXY ? " --network proxy" : "";
-        var search = new SystemSearch(
-                systemWorld, new RunReport(out(), err(), flags.schedule(), networkFlag, report, false));
+        var notes = new ArrayList<String>();
+        var systemWorld = SystemWorld.of(description, network, null, notes::add);
         if (within != null && (flags.schedule() != null || isGiven("--runs"))) {
             throw badUsage("--within chooses random faults for each run; omit it, or --schedule and --runs");
         }
-        if (within != null
+        boolean isSearch = within != null
                 || Stream.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit")
-                        .noneMatch(this::isGiven)) {
-            if (!isGiven("--nemesis")) {
-                systemWorld.requirePossibleFaults();
-            }
-            long end = System.nanoTime() + (within == null ? SEARCH_OF_SYSTEM : within).toNanos();
-            return search.search(
-                    seed -> flags.changed(systemWorld.draw(seed)),
-                    flags.seed(),
-                    () -> System.nanoTime() - end < 0,
-                    skipsShrinking ? null : TO_SHRINK);
-        }
-        if (runs > 1 && !isGiven("--nemesis") && flags.schedule() == null) {
+                        .noneMatch(this::isGiven);
+        boolean choosesFaults = !isGiven("--nemesis") && flags.schedule() == null;
+        if (choosesFaults && (isSearch || runs > 1)) {
             systemWorld.requirePossibleFaults();
         }
-        return search.runEach(LongStream.range(0, runs)
-                .mapToObj(run -> flags.changed(systemWorld.draw(flags.seed() + run)))
-                .map(test -> Plan.of(test, flags.scheduleOf(test)))
-                .toList());
+        TestSpec usual = flags.changed(description.test("none", flags.seed()));
+        List<String> kinds = choosesFaults ? systemWorld.kinds(usual.nodes()) : Nemeses.names(usual.nemesis());
+        Coverage plan = Coverage.ofRetried(kinds);
+        var campaign = new Campaign(
+                file.toString(),
+                options(flags.seed(), within, isSearch || shrinks),
+                plan,
+                reportOfRun(network == NetworkKind.PROXY ? " --network proxy" : ""));
+        notes.forEach(campaign::announce);
+        LongFunction<TestSpec> random = seed -> flags.changed(systemWorld.draw(seed, usual.nodes()));
+        if (!isSearch) {
+            return campaign.runEach(systemWorld::open, seed -> planOf(random.apply(seed)), runs);
+        } else if (!choosesFaults) {
+            return campaign.search(systemWorld::open, random, 1);
+        }
+        campaign.announce(describePlan(systemWorld, usual));
+        return campaign.search(
+                systemWorld::open,
+                seed -> {
+                    List<String> next = plan.faultToRetry()
+                            .map(List::of)
+                            .orElseGet(() -> systemWorld.nextKinds(plan.untriedFaults(), usual.nodes()));
+                    return next.isEmpty()
+                            ? random.apply(seed)
+                            : usual.seed(seed).nemesis(String.join("+", next));
+                },
+                1);
+    }
+
+    private static String describePlan(SystemWorld systemWorld, TestSpec usual) {
+        int needed = systemWorld.runsForAllKinds(usual.nodes());
+        var kinds = systemWorld.kinds(usual.nodes());
+        var omitted = systemWorld.omittedKinds(usual.nodes());
+        return "plan: " + usual.workload() + " under " + (kinds.isEmpty() ? "no faults" : String.join(", ", kinds))
+                + "; that takes about "
+                + usual.time().plus(OVERHEAD_OF_RUN).multipliedBy(needed).toSeconds() + " s in " + needed
+                + (needed == 1 ? " run" : " runs") + ", or longer if the servers start slowly"
+                + (omitted.isEmpty() ? "" : "\nnot in the plan: " + String.join(", ", omitted));
     }
 
     private boolean isGiven(String flag) {
         return command().getParseResult().hasMatchedOption(flag);
     }
 
-    private int search(Duration time) throws IOException, InterruptedException {
+    private Conclusion search(Duration time, ProcessOptions options) throws IOException, InterruptedException {
         for (String flag : OF_ONE_TEST) {
             if (isGiven(flag) && !NARROWING.contains(flag)) {
                 throw badUsage(
@@ -310,34 +364,47 @@ final class RunCommand extends Subcommand {
         }
         String workload = isGiven("--workload") ? flags.workload() : null;
         Draw draw = validated(() -> new Draw(workload, flags.nemesis()));
-        var run = new SearchRun(reportOfRun(), flags.seed(), time);
-        ProcessOptions options = processOptions(reportOfRun().logsOfSearch());
+        String title = options.program().name();
         if (world.equals(PROCESSES)) {
-            return run.searchProcesses(ProcessDraw.of(options, workload, flags.nemesis()), options);
+            if (!checks.isEmpty()) {
+                throw badUsage("--checks with --world process describes one test; omit --within");
+            }
+            var real = ProcessDraw.of(options, workload, flags.nemesis());
+            Coverage plan = Coverage.ofRetried(real.kinds()).workloads(real.workloads());
+            return searchOf(title, flags.seed(), time, plan)
+                    .search(
+                            quiet(processes(options)),
+                            seed -> plan.faultToRetry()
+                                    .map(fault -> real.retry(fault, seed))
+                                    .orElseGet(() -> real.test(seed)),
+                            1);
         }
+        Coverage plan = Coverage.ofRandom(draw.kinds())
+                .workloads(draw.workloads())
+                .checks(Stream.of(SelfTest.values())
+                        .filter(SelfTest::isPeriodic)
+                        .map(SelfTest::check)
+                        .toList());
+        Campaign campaign = searchOf(title, flags.seed(), time, plan);
         // The faults or the workload that the user has chosen may be impossible with processes.
-        return isGiven("--world")
-                        || isGiven("--nemesis")
-                        || (workload != null && Workloads.create(workload).isOnlySimulated())
-                ? run.searchSimulation(draw)
-                : run.searchBothWorlds(draw, options);
+        if (!isGiven("--world")
+                && !isGiven("--nemesis")
+                && (workload == null || !Workloads.create(workload).isOnlySimulated())) {
+            campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
+            plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
+        }
+        return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(checks), CORES);
     }
 
-    private ProcessOptions processOptions(@Nullable Path logs) {
-        return validated(() -> processFlags.options(logs));
+    private RunReport reportOfRun(String moreFlags) {
+        return new RunReport(out(), err(), flags.schedule(), moreFlags, report, serverLogs, nodeFlags.echo());
     }
 
-    private RunReport reportOfRun() {
-        return new RunReport(out(), err(), flags.schedule(), processFlags.text(), report, nodeFlags.printsLogs());
+    private static Worlds processes(ProcessOptions options) {
+        return (plan, progress) -> ProcessWorld.of(plan, options, progress, false);
     }
 
-    private World worldOf(Plan plan) {
-        Consumer<String> progress = line -> {
-            err().println("seed " + plan.spec().seed() + ": " + line);
-            err().flush();
-        };
-        return world.equals(SIMULATION)
-                ? SimulatedWorld.of(plan, Build.CORRECT)
-                : ProcessWorld.of(plan, processOptions(reportOfRun().logs()), progress, false);
+    private static Worlds quiet(Worlds worlds) {
+        return (plan, progress) -> worlds.open(plan, line -> {});
     }
 }

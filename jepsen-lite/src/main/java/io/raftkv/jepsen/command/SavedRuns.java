@@ -1,13 +1,19 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.report.ReplayableWorld;
+import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.RunFile;
 import io.raftkv.jepsen.run.SavedRun;
+import io.raftkv.jepsen.selftest.SelfTest;
+import io.raftkv.jepsen.sim.Build;
+import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -30,14 +36,22 @@ final class SavedRuns {
                     file + ": it ran in the world " + saved.world()
                             + ", where runs cannot be repeated exactly; the index.html of its report has the command for a similar run");
         }
-        if (saved.plan().spec().program() != null) {
-            try {
+        try {
+            saved.plan().spec().checks().forEach(SelfTest::named);
+            if (saved.plan().spec().program() != null) {
                 NodeWorld.check(saved.plan());
-            } catch (IllegalArgumentException wrong) {
-                throw new ParameterException(command, file + ": " + wrong.getMessage(), wrong);
             }
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(command, file + ": " + wrong.getMessage(), wrong);
         }
         return saved;
+    }
+
+    /** The world for a plan of the simulation or of programs. */
+    static ReplayableWorld worldOf(Plan plan, Consumer<String> progress) {
+        return plan.spec().program() == null
+                ? SimulatedWorld.of(plan, Build.CORRECT)
+                : NodeWorld.of(progress).open(plan, () -> false);
     }
 
     /** Describes a failure with the name of the file. */

@@ -1,17 +1,13 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.campaign.Outcome;
+import io.raftkv.jepsen.campaign.ReplayShrinking;
 import io.raftkv.jepsen.node.NodeResult;
-import io.raftkv.jepsen.node.NodeWorld;
-import io.raftkv.jepsen.node.Timing;
-import io.raftkv.jepsen.report.Retelling;
-import io.raftkv.jepsen.report.RunDirectory;
-import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.report.ReplayableWorld;
+import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
-import io.raftkv.jepsen.shrink.Shrinker;
 import io.raftkv.jepsen.shrink.Shrunk;
-import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,8 +26,6 @@ import picocli.CommandLine.Parameters;
         footer = "jepsen-lite shrink report/run.json --within 5m")
 final class ShrinkCommand extends Subcommand {
 
-    private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
-
     @Parameters(paramLabel = "FILE", description = "the run.json of a run that failed")
     private Path file = Path.of("");
 
@@ -48,33 +42,30 @@ final class ShrinkCommand extends Subcommand {
             description = "directory for the smallest run and its page (default: shrunk beside FILE)")
     private @Nullable Path report;
 
-    private Duration lastLine = Duration.ZERO;
-
-    // What programs did is kept, because they may not do it again.
-    private NodeWorld programs = NodeWorld.of(line -> {});
-    private @Nullable NodeResult ofLatest;
-    private @Nullable NodeResult ofSmallest;
-
     @Override
     @SuppressWarnings("try") // the lock is only held
     public Integer call() throws IOException {
         SavedRun saved = SavedRuns.read(file, command());
-        TestResult failed = run(saved.plan());
+        ReplayableWorld world = SavedRuns.worldOf(saved.plan(), line -> {});
+        TestResult failed = Runner.run(world);
+        if (world.retelling() instanceof NodeResult programs) {
+            out().println("timing: " + programs.timing());
+        }
         if (!failed.isViolated()) {
             var outcome = new Outcome(failed);
             out().println("nothing to shrink: this run breaks no promise with the current code, its verdict is "
                     + outcome.word());
-            return outcome.exitCode();
+            return JepsenLite.exitCode(failed.conclusion());
         }
         Path directory = report == null ? file.resolveSibling("shrunk") : report;
         try (var unused = reserve(directory)) {
-            write(saved.world(), shrink(saved, failed), directory);
+            var shrinking = new ReplayShrinking(world, failed, SavedRuns::worldOf, within, err());
+            out().println("replay: " + shrinking.write(shrink(shrinking, saved, failed), directory));
         }
         return JepsenLite.VIOLATION;
     }
 
-    private Shrunk shrink(SavedRun saved, TestResult failed) {
-        var shrinker = new Shrinker(saved.plan(), failed, this::run, within, System::nanoTime, this::progress);
+    private Shrunk shrink(ReplayShrinking shrinker, SavedRun saved, TestResult failed) {
         out().println("before: " + Shrunk.sizeOf(saved.plan(), failed));
         out().println("fails: " + shrinker.failure());
         Shrunk shrunk = shrinker.shrink();
@@ -89,41 +80,10 @@ final class ShrinkCommand extends Subcommand {
         return shrunk;
     }
 
-    private TestResult run(Plan plan) {
-        if (plan.spec().program() == null) {
-            return SimulatedWorld.run(plan, Build.CORRECT);
-        }
-        var latest = programs.run(plan);
-        if (ofLatest == null) {
-            out().println("timing: " + latest.timing());
-            programs = latest.timing() == Timing.IN_STEP ? programs.hurrying() : programs;
-            ofSmallest = latest;
-        }
-        ofLatest = latest;
-        return latest.result();
-    }
-
-    private void progress(Shrunk smaller) {
-        ofSmallest = ofLatest;
-        if (smaller.elapsed().minus(lastLine).compareTo(BETWEEN_LINES) >= 0) {
-            lastLine = smaller.elapsed();
-            err().printf("%4d s, %d runs: %s%n", lastLine.toSeconds(), smaller.runs(), smaller.size());
-        }
-    }
-
     private String ending(Shrunk shrunk) {
         return switch (shrunk.ending()) {
             case NOTHING_LEFT_OUT -> "; nothing more can be left out";
             case OUT_OF_TIME, NOT_YET -> "; out of time, a longer --within may find a smaller run";
         };
-    }
-
-    private void write(String world, Shrunk shrunk, Path directory) throws IOException {
-        String again = SavedRun.replayLine(directory.resolve(RunDirectory.RUN_FILE));
-        var smallest = SavedRun.of(world, shrunk.plan(), shrunk.result());
-        Retelling retelling = ofSmallest == null ? SimulatedWorld.retelling(shrunk.plan(), Build.CORRECT) : ofSmallest;
-        Path page = RunDirectory.write(smallest, shrunk.result(), again, retelling, directory);
-        out().println("replay: " + again);
-        err().println("report: " + page);
     }
 }

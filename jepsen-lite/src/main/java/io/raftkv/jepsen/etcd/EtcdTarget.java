@@ -2,6 +2,7 @@ package io.raftkv.jepsen.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.raftkv.client.ctl.Commit;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
@@ -42,6 +43,7 @@ import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.sim.Fault;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Servers with etcd's flags and API. */
@@ -77,6 +80,7 @@ public final class EtcdTarget implements Target {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Workload workload;
     private final Recorder recorder;
+    private String version = "";
     private final Queue<Step> missedMoments = new ConcurrentLinkedQueue<>();
 
     /**
@@ -196,6 +200,12 @@ public final class EtcdTarget implements Target {
         progress.accept(start.explanation());
         if (start instanceof Verdict.Valid) {
             servers.requireEmptyStore();
+            version = servers.program() instanceof Program.RaftKv
+                    ? "raft-kv, commit " + Commit.id()
+                    : servers.statuses().values().stream()
+                            .map(status -> servers.program().name() + " " + status.version())
+                            .distinct()
+                            .collect(Collectors.joining(", "));
         }
         return start;
     }
@@ -347,5 +357,15 @@ public final class EtcdTarget implements Target {
                         ? new Verdict.Valid("every fault could be injected; " + effects.explanation()
                                 + (waiting == 0 ? "" : "; " + missed))
                         : effects);
+    }
+
+    @Override
+    public String version() {
+        return version;
+    }
+
+    @Override
+    public String export(Path report) {
+        return spec.servers(name());
     }
 }

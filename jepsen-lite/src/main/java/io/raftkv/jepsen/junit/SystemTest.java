@@ -3,14 +3,14 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.real.RealRun;
+import io.raftkv.jepsen.real.Reproduction;
 import io.raftkv.jepsen.report.RunDirectory;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.system.SystemClient;
 import io.raftkv.jepsen.system.SystemDescription;
 import io.raftkv.jepsen.system.SystemFile;
@@ -18,6 +18,7 @@ import io.raftkv.jepsen.system.SystemWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,7 +89,7 @@ public final class SystemTest {
      * @throws HarnessException if the test cannot be carried out, for example because the servers do not start
      */
     public TestResult run() {
-        World world = SystemWorld.of(system, null, connector, LOG::warn).open(Plan.of(spec), LOG::info);
+        RealRun world = SystemWorld.of(system, null, connector, LOG::warn).open(Plan.of(spec), LOG::info);
         TestResult result = Runner.run(world);
         if (result.isGood()) {
             result.findings().stream()
@@ -104,8 +105,14 @@ public final class SystemTest {
         try {
             var saved = SavedRun.of(world.name(), world.plan(), result);
             String again = connector == null ? spec.commandLine(world.name()) : "";
-            throw new AssertionError(
-                    findings + "report: " + RunDirectory.write(saved, result, again, (Retelling) world, report));
+            throw new AssertionError(findings + "report: "
+                    + RunDirectory.write(
+                            saved,
+                            result,
+                            again,
+                            world,
+                            connector == null ? Reproduction.write(world, "", report) : Map.of(),
+                            report));
         } catch (IOException e) {
             throw new AssertionError(findings + "cannot write the report to " + report, e);
         }

@@ -216,6 +216,22 @@ public final class Nemeses {
         return List.copyOf(nemeses);
     }
 
+    /** The names in a composition, as {@link #parse} reads it. */
+    public static List<String> names(String composition) {
+        return parse(composition).stream().map(Nemesis::name).toList();
+    }
+
+    /** False for a partition that cuts no link of so few servers. */
+    public static boolean canAffect(String name, int servers) {
+        return servers
+                >= switch (name) {
+                    case "majorities-ring" -> 4;
+                    case "bridge" -> 3;
+                    case ANY_PARTITION, "partition-one", "partition-half", "primaries", "one-way", "flapping" -> 2;
+                    default -> 1;
+                };
+    }
+
     private static Nemesis named(String name) {
         if (name.equals(ANY_PARTITION)) {
             return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Latency;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -74,11 +75,28 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
         return drawn.contains(part) ? ifDrawn : otherwise;
     }
 
-    private static String faults(RandomGenerator random, int nodes, NodeProgram program) {
+    /** The kinds of faults that some test can have. */
+    public List<String> kinds() {
+        var groups = groups(choose(Part.NODES, 5, usual.nodes()), Objects.requireNonNull(usual.program()));
+        return choose(
+                Part.FAULTS,
+                groups.stream()
+                        .flatMap(List::stream)
+                        .filter(kind -> Nemeses.canAffect(kind, choose(Part.NODES, 5, usual.nodes())))
+                        .toList(),
+                Nemeses.names(usual.nemesis()));
+    }
+
+    private static List<List<String>> groups(int nodes, NodeProgram program) {
         var groups = new ArrayList<>(nodes > 1 ? NodeFaults.OF_NETWORK : List.of(List.of("pause")));
         if (!program.isInMemory()) {
             groups.add(NodeFaults.OF_KILLS);
         }
+        return groups;
+    }
+
+    private static String faults(RandomGenerator random, int nodes, NodeProgram program) {
+        var groups = groups(nodes, program);
         Collections.shuffle(groups, random);
         return groups.stream()
                 .limit(random.nextInt(1, MOST_FAULTS + 1))

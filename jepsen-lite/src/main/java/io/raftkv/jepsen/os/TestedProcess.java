@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param isWrapped see {@link Launch}
  */
 public record TestedProcess(Process process, boolean isWrapped) {
+    private static final int SIGKILL = 9;
     private static final int SECONDS_TO_END = 10;
     private static final long BETWEEN_LOOKS_NANOS = 2_000_000;
 
@@ -56,6 +57,11 @@ public record TestedProcess(Process process, boolean isWrapped) {
     /** The exit code of a process that has ended. */
     public int exitCode() {
         return process.exitValue();
+    }
+
+    /** Whether a process that has ended got SIGKILL. The wrapper reports a signal by its number alone. */
+    public boolean wasKilled() {
+        return exitCode() == 128 + SIGKILL || (isWrapped && exitCode() == SIGKILL);
     }
 
     /** Sends SIGKILL and waits for the end. */

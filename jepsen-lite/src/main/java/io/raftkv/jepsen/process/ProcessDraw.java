@@ -143,6 +143,21 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
                 .orElseThrow();
     }
 
+    /** A test for a fault that has had no effect so far: it is alone, and has the most time and servers. */
+    public TestSpec retry(String fault, long seed) {
+        var fitting =
+                workloads.stream().filter(workload -> fits(workload, fault)).toList();
+        return new ProcessDraw(fitting, List.of(fault)).test(seed).nodes(5).time(Duration.ofSeconds(25));
+    }
+
+    /** The kinds of faults that some test can have. */
+    public List<String> kinds() {
+        return faults.stream()
+                .filter(fault -> workloads.stream().anyMatch(workload -> fits(workload, fault)))
+                .flatMap(fault -> Nemeses.names(fault).stream())
+                .toList();
+    }
+
     /** A short test in which a cluster has both pauses and kills. */
     TestSpec firstCluster(long seed) {
         String workload = workloads.getFirst();

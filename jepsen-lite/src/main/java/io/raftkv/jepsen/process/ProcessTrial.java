@@ -23,6 +23,9 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
     /** How long servers may take to start, or to recover. The system property {@code raftkv.jepsen.patience} sets it, in seconds. */
     public static final Duration TIME_LIMIT = Duration.ofSeconds(Long.getLong("raftkv.jepsen.patience", 60));
 
+    /** The kind of crash that the kernel causes when memory runs out: SIGKILL. Any other crash needs no confirmation. */
+    public static final String KILLED = "killed";
+
     private static final Duration QUICK_START = TIME_LIMIT.dividedBy(4);
 
     /** Runs tests with these servers, and keeps their output only after a violation. */
@@ -36,14 +39,18 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
      * @throws HarnessException if the test cannot be carried out
      */
     public TestResult run(TestSpec test) {
-        TestResult first = world.apply(test);
+        return confirm(world.apply(test));
+    }
+
+    /** Runs the test of a result again if the machine may have caused its violation. A violation is that of the latest run. */
+    public TestResult confirm(TestResult first) {
         if (isCertain(first)) {
             return first;
         }
         if (!startedQuickly(first)) {
             return excused(first, "the machine is too slow for a verdict: ");
         }
-        TestResult second = world.apply(test);
+        TestResult second = world.apply(first.spec());
         boolean failsAgain = second.findings().stream()
                 .anyMatch(finding -> first.findings().stream().anyMatch(finding::failsLike));
         return second.isViolated() && (isCertain(second) || (failsAgain && startedQuickly(second)))
@@ -52,7 +59,7 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
     }
 
     /** Whether the conclusion is independent of the machine. */
-    private static boolean isCertain(TestResult result) {
+    public static boolean isCertain(TestResult result) {
         return !result.isViolated()
                 || result.findings().stream()
                         .anyMatch(
@@ -62,7 +69,8 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
     private static boolean dependsOnMachine(Finding finding) {
         return finding.verdict() instanceof Verdict.Invalid invalid
                 && switch (finding.check()) {
-                    case "start", "recovery", "processes" -> true;
+                    case "start", "recovery" -> true;
+                    case "processes" -> invalid.kinds().contains(KILLED);
                     default -> invalid.kinds().contains("never ends");
                 };
     }
@@ -74,7 +82,7 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
     }
 
     private static TestResult excused(TestResult result, String excuse) {
-        String reason = result.history().events().isEmpty() ? "the servers did not start: " : excuse;
+        String reason = result.history().events().isEmpty() ? "the run could not begin: " : excuse;
         var findings = result.findings().stream()
                 .map(finding -> dependsOnMachine(finding)
                         ? new Finding(

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public final class RealRuns {
     private static final Duration OVERHEAD = Duration.ofSeconds(5);
 
     private final ProcessDraw draw;
-    private final ProcessTrial trial;
+    private final Function<TestSpec, TestResult> trial;
     private final long firstSeed;
     private final Duration within;
     private final Supplier<Duration> clock;
@@ -59,6 +60,17 @@ public final class RealRuns {
             Duration within,
             Supplier<Duration> clock,
             Consumer<String> lines) {
+        this(trial::run, draw, firstSeed, within, clock, lines);
+    }
+
+    /** The same with a function that runs a test and confirms its violation. */
+    public RealRuns(
+            Function<TestSpec, TestResult> trial,
+            ProcessDraw draw,
+            long firstSeed,
+            Duration within,
+            Supplier<Duration> clock,
+            Consumer<String> lines) {
         this.draw = draw;
         this.trial = trial;
         this.firstSeed = firstSeed;
@@ -75,15 +87,11 @@ public final class RealRuns {
         }
         Duration begin = clock.get();
         try {
-            TestResult result = trial.run(test);
+            TestResult result = trial.apply(test);
             if (result.isViolated()) {
                 return Optional.of(result);
             }
-            if (result.history().events().isEmpty()) {
-                giveUp(doubtOf(result));
-            } else {
-                lines.accept("real processes: " + summary(result));
-            }
+            lines.accept("real processes: " + summary(result));
         } catch (HarnessException | UncheckedIOException impossible) {
             giveUp(String.valueOf(impossible.getMessage()));
         } finally {
@@ -152,7 +160,7 @@ public final class RealRuns {
     private synchronized void giveUp(String reason) {
         if (!hasEnded) {
             hasEnded = true;
-            lines.accept("real processes: skipped, so threads, gRPC and RocksDB are not tested: " + reason);
+            lines.accept("real processes: this run and all later ones are skipped:  " + reason);
         }
     }
 

@@ -3,7 +3,9 @@ package io.raftkv.jepsen.real;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.os.SharedMemory;
 import io.raftkv.jepsen.os.TestedProcess;
+import io.raftkv.jepsen.process.ProcessTrial;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +28,14 @@ public final class ProcessTable implements AutoCloseable {
     /** A server that cannot start crashes at each attempt. */
     private static final int MAX_SHOWN = 3;
 
+    private static final String CRASHED = "crashed";
+
     private final ExitRule exitRule;
     private final Map<Long, List<TestedProcess>> running = new ConcurrentSkipListMap<>();
     private final Set<Long> paused = ConcurrentHashMap.newKeySet();
     private final List<String> crashes = new ArrayList<>();
     private final SharedMemory sharedMemory = new SharedMemory();
+    private final Set<String> kinds = new HashSet<>();
     private boolean isClosed;
 
     public ProcessTable(ExitRule exitRule) {
@@ -103,19 +108,24 @@ public final class ProcessTable implements AutoCloseable {
                 ? new Verdict.Valid("no server ended by itself")
                 : new Verdict.Invalid(
                         crashes.stream().distinct().limit(MAX_SHOWN).collect(Collectors.joining("\n"))
-                                + (crashes.size() > 1 ? "\n" + crashes.size() + " crashes in all" : ""));
+                                + (crashes.size() > 1 ? "\n" + crashes.size() + " crashes in all" : ""),
+                        kinds.contains(CRASHED) ? Set.of(CRASHED) : kinds,
+                        List.of());
     }
 
     private void recordExits() {
         running.forEach((id, processes) -> processes.stream()
                 .filter(process -> !process.isAlive())
                 .findFirst()
-                .ifPresent(ended -> recordExit(id, ended.exitCode())));
+                .ifPresent(ended -> recordExit(id, ended)));
     }
 
-    private void recordExit(long id, int exitCode) {
+    private void recordExit(long id, TestedProcess ended) {
         stop(id);
-        exitRule.crashOf(id, exitCode).ifPresent(crashes::add);
+        exitRule.crashOf(id, ended.exitCode()).ifPresent(crash -> {
+            crashes.add(crash);
+            kinds.add(ended.wasKilled() ? ProcessTrial.KILLED : CRASHED);
+        });
     }
 
     private void stop(long id) {

@@ -163,6 +163,10 @@ public final class RealRun implements World, Retelling {
         findings.add(target.faultFinding(timer.verdict(faultSummary())));
     }
 
+    Target target() {
+        return target;
+    }
+
     /** Says how many faults of each kind took effect. */
     public String faultSummary() {
         return effects.summary();

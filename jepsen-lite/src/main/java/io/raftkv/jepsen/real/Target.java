@@ -8,6 +8,8 @@ import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -69,4 +71,10 @@ public interface Target {
     default Map<String, String> logs() {
         return Map.of();
     }
+
+    /** What the servers have said about their version during the run; empty if nothing. */
+    String version();
+
+    /** Copies the user's files that another machine needs into a report, and returns the flags that select these servers there. */
+    String export(Path report) throws IOException;
 }

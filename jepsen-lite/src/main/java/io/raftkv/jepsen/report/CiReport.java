@@ -2,6 +2,7 @@ package io.raftkv.jepsen.report;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Conclusion;
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.TestResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ public final class CiReport {
     /** GitHub refuses a summary of more than 1 MiB. */
     private static final int MOST_ROWS = 200;
 
+    private static final int MAX_TEXT = 150_000;
     private static final int LONGEST_EXPLANATION = 10_000;
 
     /** The element is that of JUnit for a run that is not good. */
@@ -31,6 +33,7 @@ public final class CiReport {
     private final String title;
     private final List<Row> rows = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+    private String headline = "";
 
     /** A report without runs. */
     public CiReport(String title) {
@@ -59,10 +62,21 @@ public final class CiReport {
         rows.add(new Row("the test", Conclusion.UNKNOWN.toString(), "error", 0, reason));
     }
 
+    /** Adds the verdict of a command without a violation. It is a test case of its own unless a good run shows the same. */
+    public void conclude(Verdict verdict) {
+        headline = verdict.explanation();
+        if (!(verdict instanceof Verdict.Valid)) {
+            addError(headline);
+        } else if (count("") == 0) {
+            rows.add(new Row("the test", Conclusion.GOOD.toString(), "", 0, headline));
+        }
+    }
+
     /** A copy for the time until the command ends. It is what CI finds if the command is killed. */
     public CiReport unfinished() {
         var copy = new CiReport(title);
         copy.rows.addAll(rows);
+        copy.notes.addAll(notes);
         copy.addError(
                 "the command has not finished; if it no longer runs, it was refused, or killed, perhaps by a time limit");
         return copy;
@@ -109,14 +123,16 @@ public final class CiReport {
             }
             xml.close();
         }
-        return xml.element("system-out", String.join("\n", notes)).close().toString();
+        return xml.element("system-out", (headline + "\n" + String.join("\n", notes)).strip())
+                .close()
+                .toString();
     }
 
     /** HTML within Markdown. Text from users stands only in elements in which GitHub interprets no Markdown. */
     public String summary() {
         String verdict = count("failure") > 0 ? "violation" : count("error") > 0 || count("") == 0 ? "unknown" : "good";
         var html = new Markup("\n");
-        html.element("h3", verdict + ": " + title.replace('\n', ' '));
+        html.element("h3", verdict + ": " + (title + (headline.isEmpty() ? "" : ": " + headline)).replace('\n', ' '));
         html.open("table")
                 .open("tr")
                 .element("th", "run")
@@ -131,12 +147,25 @@ public final class CiReport {
                     .close();
         }
         html.close();
-        Stream.concat(
-                        rows.stream()
-                                .filter(row -> Set.of("failure", "error").contains(row.element()))
-                                .map(Row::details),
-                        notes.stream())
-                .forEach(text -> html.text("\n").element("pre", ValueText.shortened(text, LONGEST_EXPLANATION)));
+        var failures = rows.stream()
+                .filter(row -> Set.of("failure", "error").contains(row.element()))
+                .map(Row::details);
+        var doubts = rows.stream()
+                .filter(row -> row.element().equals("skipped"))
+                .map(row ->
+                        row.name() + ": " + row.details().lines().findFirst().orElse(""));
+        int length = 0;
+        for (String text : Stream.of(failures, notes.stream(), doubts)
+                .flatMap(texts -> texts)
+                .toList()) {
+            String shown = ValueText.shortened(text, LONGEST_EXPLANATION);
+            length += shown.length();
+            if (length > MAX_TEXT) {
+                html.text("\n").element("p", "The rest is in " + JUNIT_FILE + ".");
+                break;
+            }
+            html.text("\n").element("pre", shown);
+        }
         return html + "\n";
     }
 

@@ -37,10 +37,24 @@ public final class RunDirectory {
      */
     public static Path write(SavedRun saved, TestResult result, String again, Retelling retelling, Path directory)
             throws IOException {
+        return write(saved, result, again, retelling, Map.of(), directory);
+    }
+
+    /** The same with more rows for the page's table of the configuration. */
+    public static Path write(
+            SavedRun saved,
+            TestResult result,
+            String again,
+            Retelling retelling,
+            Map<String, String> facts,
+            Path directory)
+            throws IOException {
         Files.createDirectories(directory);
         RunFile.write(saved, directory.resolve(RUN_FILE));
         return write(
-                inputOf(saved, result, again, retelling, directory.resolve(RUN_FILE)), result.schedule(), directory);
+                inputOf(saved, result, again, retelling, facts, directory.resolve(RUN_FILE)),
+                result.schedule(),
+                directory);
     }
 
     /** Writes the same files except {@code run.json}, for a run that is not a {@link SavedRun}. */
@@ -60,13 +74,20 @@ public final class RunDirectory {
     }
 
     private static ReportInput inputOf(
-            SavedRun saved, TestResult result, String again, Retelling retelling, Path file) {
+            SavedRun saved,
+            TestResult result,
+            String again,
+            Retelling retelling,
+            Map<String, String> facts,
+            Path file) {
+        Map<String, String> configuration = configuration(saved);
+        configuration.putAll(facts);
         String title = result.spec().workload() + " under " + saved.plan().faults();
         KeyVersions versions = StoreMistake.versions(result.findings(), result.history(), retelling);
         return new ReportInput(
                 title,
                 result.findings().stream().map(Finding::of).toList(),
-                configuration(saved),
+                configuration,
                 again,
                 furtherCommands(saved, result, again, file),
                 result.history(),

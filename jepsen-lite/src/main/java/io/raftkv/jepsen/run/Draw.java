@@ -116,6 +116,30 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
                 Conditions.DRAWN);
     }
 
+    /** The workloads that some test can have. */
+    public List<String> workloads() {
+        if (workload != null) {
+            return List.of(workload);
+        }
+        return Stream.concat(
+                        needsKeyspaces() ? Stream.of() : WORKLOADS.stream().distinct(),
+                        Stream.of(KeyspacesWorkload.NAME))
+                .toList();
+    }
+
+    /** The kinds of faults that some test can have. */
+    public List<String> kinds() {
+        if (nemesis != null) {
+            return Nemeses.names(nemesis);
+        }
+        return Stream.concat(
+                        Nemeses.all().stream(),
+                        workloads().contains(KeyspacesWorkload.NAME) ? Nemeses.ofKeyspaces().stream() : Stream.of())
+                .map(Nemesis::name)
+                .filter(name -> !name.equals(DEADLY))
+                .toList();
+    }
+
     private boolean needsKeyspaces() {
         return nemesis != null && !Collections.disjoint(Nemeses.parse(nemesis), Nemeses.ofKeyspaces());
     }

@@ -260,7 +260,12 @@ public record TestSpec(
     }
 
     private String commandLine(String world, String faults) {
-        return tester() + " run " + servers(world) + " --workload " + workload
+        return tester() + " run " + arguments(servers(world), faults);
+    }
+
+    /** The arguments of {@code run} for this test, with these flags for the servers and for the faults. */
+    public String arguments(String servers, String faults) {
+        return servers + " --workload " + workload
                 + " " + faults
                 + " --nodes " + nodes + " --clients " + clients + " --rate " + rateText() + " --time " + time.toMillis()
                 + "ms --seed " + seed

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The servers, clients and faults of one run, of one kind: simulated servers, real processes, or programs that speak
  * Maelstrom's protocol. The {@link Runner} calls the steps in the order in which they stand here, on one thread. A new kind of
- * server implements this, like {@code EtcdTarget}, with a {@link ClientProcess} for each client and one {@link ActiveFaults}.
+ * world has a {@link ClientProcess} for each client and one {@link ActiveFaults}. A new kind of real server needs only a {@code Target}.
  */
 public interface World {
 

@@ -54,7 +54,12 @@ public final class FaultShrinker {
         this.hasTime = hasTime;
         this.failed = failed;
         this.shortest = Plan.of(failed.spec(), failed.schedule());
-        this.failure = failed.findings().reversed().stream()
+        this.failure = failureOf(failed);
+    }
+
+    /** The violation that each shorter run must repeat: the last one, which is that of the history if there is one. */
+    public static Finding failureOf(TestResult failed) {
+        return failed.findings().reversed().stream()
                 .filter(finding -> finding.verdict() instanceof Verdict.Invalid)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("a run that does not fail cannot be made shorter"));
@@ -80,14 +85,13 @@ public final class FaultShrinker {
         return new Result(shortest, repeated, REPETITIONS);
     }
 
-    /** A write is lost because of a fault near it, but other mistakes follow their cause. */
+    /** A violation follows its cause. The events of a lost write end with the first read that misses it. */
     private Duration timeOfViolation() {
         if (!(failure.verdict() instanceof Verdict.Invalid(var text, var kinds, var events)) || events.isEmpty()) {
             return failed.spec().time();
         }
-        int event = kinds.contains("lost") ? Collections.min(events) : Collections.max(events);
-        return Duration.ofNanos(failed.history().events().get(event).timeNanos())
-                .plusSeconds(kinds.contains("lost") ? 1 : 0);
+        return Duration.ofNanos(
+                failed.history().events().get(Collections.max(events)).timeNanos());
     }
 
     /** The steps of each fault up to its end, in the order of their starts. */

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.run.Draw;
+import io.raftkv.jepsen.run.SeedLoop;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
@@ -9,11 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +46,7 @@ public final class Search {
     private final List<TestResult> violations = new ArrayList<>();
     private Progress progress = new Progress(Duration.ZERO, 0, 0, 0);
     private @Nullable TestResult lastUnknown;
-    private long nextSeed;
+    private final long firstSeed;
 
     /**
      * Creates a search.
@@ -62,7 +58,7 @@ public final class Search {
      */
     public Search(LongFunction<TestResult> test, long firstSeed, Duration within, Consumer<Progress> listener) {
         this.test = test;
-        this.nextSeed = firstSeed;
+        this.firstSeed = firstSeed;
         this.within = within;
         this.listener = listener;
     }
@@ -85,19 +81,7 @@ public final class Search {
      * @throws IllegalStateException if a run could not be carried out; the message names its seed
      */
     public Optional<TestResult> run(int threads) throws InterruptedException {
-        try (ExecutorService executor = Executors.newFixedThreadPool(
-                threads, Thread.ofPlatform().name("run-", 1).daemon().factory())) {
-            var workers = new ArrayList<Future<?>>();
-            for (int i = 0; i < threads; i++) {
-                workers.add(CompletableFuture.runAsync(this::work, executor));
-            }
-            for (Future<?> worker : workers) {
-                worker.get();
-            }
-        } catch (ExecutionException failed) {
-            Throwable cause = failed.getCause();
-            throw new IllegalStateException(cause == null ? "a run failed" : cause.getMessage(), cause);
-        }
+        SeedLoop.run(firstSeed, threads, seed -> continues(), this::runSeed);
         return violations.stream()
                 .min(Comparator.comparingLong(violation -> violation.spec().seed()));
     }
@@ -112,18 +96,16 @@ public final class Search {
         return Optional.ofNullable(lastUnknown);
     }
 
-    private void work() {
-        for (Optional<Long> seed = takeSeed(); seed.isPresent(); seed = takeSeed()) {
-            try {
-                add(test.apply(seed.get()));
-            } catch (RuntimeException failed) {
-                throw new IllegalStateException("the test of seed " + seed.get() + " failed: " + failed, failed);
-            }
+    private void runSeed(long seed) {
+        try {
+            add(test.apply(seed));
+        } catch (RuntimeException failed) {
+            throw new IllegalStateException("the test of seed " + seed + " failed: " + failed, failed);
         }
     }
 
-    private synchronized Optional<Long> takeSeed() {
-        return violations.isEmpty() && elapsed().compareTo(within) < 0 ? Optional.of(nextSeed++) : Optional.empty();
+    private synchronized boolean continues() {
+        return violations.isEmpty() && elapsed().compareTo(within) < 0;
     }
 
     private synchronized void add(TestResult result) {

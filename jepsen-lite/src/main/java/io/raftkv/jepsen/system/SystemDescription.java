@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrap runs once, when all servers are ready; may be empty
  * @param leader null if the tester cannot know who leads
  * @param client empty if the file has none
+ * @param version prints the version of the server; may be empty
  * @param timeout how long a client may take for a request
  * @param faults the nemeses from which a search chooses; empty for the usual ones
  * @param allowsProxies whether servers reach each other only at the addresses that they are told
@@ -45,6 +46,7 @@ public record SystemDescription(
         List<String> bootstrap,
         @Nullable Probe leader,
         List<String> client,
+        List<String> version,
         Duration timeout,
         String workload,
         ConsistencyModel consistency,

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The servers of a described system: prepares, starts and stops them, and asks them whether they are ready and who leads. */
 final class SystemServers implements ServerProcesses {
@@ -266,5 +267,28 @@ final class SystemServers implements ServerProcesses {
         return "the command of " + field + " for " + place(id).name()
                 + (exit.code() == 0 ? " did not print '" + wanted.replace("\n", "\\n") + "'; it " : " ")
                 + exit.describe();
+    }
+
+    /** The output of the file's {@code version}, or else of {@code --version} for the installed programs in {@code start}. */
+    String version() {
+        // A program of the user's own might ignore the flag, and start a server.
+        Stream<List<String>> commands = !system.version().isEmpty()
+                ? Stream.of(system.version())
+                : system.processes().values().stream()
+                        .map(List::getFirst)
+                        .filter(program -> program.matches("[\\w.-]+|/(usr|opt)/.*"))
+                        .distinct()
+                        .map(program -> List.of(program, "--version"));
+        return commands.map(command -> String.join(" ", command) + ":" + outputOf(command))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private String outputOf(List<String> command) {
+        try {
+            var exit = machines.run(command, place(1), false, READY_PATIENCE);
+            return exit.code() == 0 ? exit.log().end(10) : " it failed; set version in the file of the system";
+        } catch (HarnessException cannotStart) {
+            return " " + cannotStart.getMessage();
+        }
     }
 }

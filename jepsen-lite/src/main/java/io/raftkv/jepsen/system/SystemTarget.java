@@ -22,6 +22,8 @@ import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ final class SystemTarget implements Target {
     private final Consumer<String> progress;
     private final SystemClients clients;
     private final SystemRecovery recovery;
+    private String version = "";
     private final SystemMachines machines;
     private final SystemServers servers;
     private final RunTimer timer;
@@ -135,6 +138,7 @@ final class SystemTarget implements Target {
     @Override
     public void checkRecovery(List<Finding> findings) {
         recovery.checkRecovery(findings);
+        version = servers.version();
     }
 
     @Override
@@ -155,5 +159,16 @@ final class SystemTarget implements Target {
                         id -> logs.put(servers.place(id).name(), servers.log(id).text(timer.zero())));
         logs.put("clients", clients.log().text(timer.zero()));
         return logs;
+    }
+
+    @Override
+    public String version() {
+        return version;
+    }
+
+    @Override
+    public String export(Path report) throws IOException {
+        Path copy = SystemExport.copy(world.system(), report.resolve("system"));
+        return "--system " + TestSpec.quoted(Path.of("system").resolve(copy).toString());
     }
 }

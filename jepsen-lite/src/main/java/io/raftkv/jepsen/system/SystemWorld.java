@@ -7,10 +7,8 @@ import io.raftkv.jepsen.os.FaketimeClocks;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.real.RealRun;
-import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.run.World;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +16,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,32 +111,90 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         }
     }
 
-    /** The test of a seed in a search. The first three of each eight seeds have the faults that most often show something. */
-    public TestSpec draw(long seed) {
-        var names = new ArrayList<>(system.faults().isEmpty() ? SystemFile.USUAL_FAULTS : system.faults());
-        if (system.faults().isEmpty() && system.leader() == null) {
-            names.remove("primaries");
+    /** The kinds of faults that a search owes: those of the file, or the usual ones that make a difference for so many servers. */
+    public List<String> kinds(int servers) {
+        if (!system.faults().isEmpty()) {
+            return system.faults().stream()
+                    .filter(name -> !name.equals("none"))
+                    .distinct()
+                    .toList();
         }
+        return SystemFile.USUAL_FAULTS.stream()
+                .filter(name -> whyOmitted(name, servers).isEmpty())
+                .toList();
+    }
+
+    /** The usual kinds that {@link #kinds} omits although the file names none, each with the reason. */
+    public List<String> omittedKinds(int servers) {
+        return SystemFile.USUAL_FAULTS.stream()
+                .filter(name ->
+                        system.faults().isEmpty() && !whyOmitted(name, servers).isEmpty())
+                .map(name -> name + " (" + whyOmitted(name, servers) + ")")
+                .toList();
+    }
+
+    private String whyOmitted(String kind, int servers) {
+        if (!Nemeses.canAffect(kind, servers)) {
+            return "too few servers";
+        }
+        return switch (kind) {
+            case Nemeses.ANY_PARTITION -> "a mix of other kinds";
+            case "partition-half" -> servers <= 3 ? "the same as partition-one here" : "";
+            case "primaries" -> system.leader() == null ? "the file has no leader" : "";
+            default -> "";
+        };
+    }
+
+    /**
+     * The next faults of a search that still owes some. Those that most often show something come first. Later runs have one fault
+     * of the network and one other, because two partitions could not be measured apart.
+     */
+    public List<String> nextKinds(List<String> owed, int servers) {
+        return OPENING.stream()
+                .filter(opening ->
+                        owed.contains(opening.getFirst()) && kinds(servers).containsAll(opening))
+                .findFirst()
+                .orElseGet(() -> Stream.concat(
+                                owed.stream().filter(SystemWorld::isOfNetwork).limit(1),
+                                owed.stream().filter(kind -> !isOfNetwork(kind)).limit(1))
+                        .toList());
+    }
+
+    private static boolean isOfNetwork(String kind) {
+        return !Nemeses.canAffect(kind, 1) || SystemFile.LINK_FAULTS.contains(kind);
+    }
+
+    /** How many runs try all {@link #kinds}, if each takes effect at once. */
+    public int runsForAllKinds(int servers) {
+        var owed = new ArrayList<>(kinds(servers));
+        int runs = 0;
+        do {
+            owed.removeAll(nextKinds(owed, servers));
+            runs++;
+        } while (!owed.isEmpty());
+        return runs;
+    }
+
+    /** A random test. The first three of each eight seeds have the faults that most often show something. */
+    public TestSpec draw(long seed, int servers) {
+        var names = new ArrayList<>(kinds(servers));
         int turn = Math.floorMod(seed - 1, SEEDS_PER_OPENING);
         List<String> chosen = turn < OPENING.size() ? OPENING.get(turn) : List.of();
         if (chosen.isEmpty() || !names.containsAll(chosen)) {
             var random = new SplittableRandom(seed).split();
             Collections.shuffle(names, random);
             int count = Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1));
-            chosen = names.stream()
-                    .filter(name -> !name.equals("none"))
-                    .limit(count)
-                    .toList();
+            chosen = names.subList(0, count);
         }
         return system.test(chosen.isEmpty() ? "none" : String.join("+", chosen), seed);
     }
 
     /**
-     * The world for one run, which holds namespaces and files until it has been run. It is also a {@link Retelling} with the logs.
+     * The world for one run, which holds namespaces and files until it has been run.
      *
      * @throws HarnessException if the run is impossible
      */
-    public World open(Plan plan, Consumer<String> progress) {
+    public RealRun open(Plan plan, Consumer<String> progress) {
         if (plan.spec().nodes() > SystemFile.MAX_SERVERS
                 || !SystemFile.WORKLOADS.contains(plan.spec().workload())) {
             throw new HarnessException("a described system has at most " + SystemFile.MAX_SERVERS

@@ -63,7 +63,7 @@ class GoRaftExampleTest {
 
     private ExampleRun search(GoRaftMistake mistake, String nodeFlags) throws Exception {
         String node = mistake.plantIn(Example.copy("go", directory)).go() + nodeFlags;
-        ExampleRun search = ExampleRun.of(node, LIN_KV + "--within 2m");
+        ExampleRun search = ExampleRun.of(node, LIN_KV + "--within 2m --no-shrink");
         System.out.println(mistake + nodeFlags + ":\n" + search.output());
         search.assertViolation();
         return search;

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,7 +65,7 @@ class JepsenLiteTest extends CommandTest {
 
     @Test
     void searchPrintsTheLineThatRepeatsWhatItFound() {
-        assertThat(run("run", "--within=1h", "--workload=set", "--nemesis=disk-lost-writes"))
+        assertThat(run("run", "--within=1h", "--no-shrink", "--workload=set", "--nemesis=disk-lost-writes"))
                 .isEqualTo(1);
 
         String again = text(out)
@@ -98,12 +99,12 @@ class JepsenLiteTest extends CommandTest {
     }
 
     @Test
-    void aRunThatWritesNoVerdictForCiWarnsOfAnEarlierOne() throws IOException {
+    void aRefusedRunLeavesNoEarlierVerdictForCi() throws IOException {
         Path verdict = Files.writeString(directory.resolve("junit.xml"), "<testsuite errors=\"0\"/>");
 
         run("run", "--runs=0", "--report=" + directory);
 
-        assertThat(text(err)).contains(verdict + " is from an earlier run");
+        assertThat(verdict).content().contains("errors=\"1\"");
     }
 
     @Test
@@ -113,6 +114,29 @@ class JepsenLiteTest extends CommandTest {
 
         assertThat(run("run", "--system=" + system, "--report=" + directory)).isEqualTo(2);
         assertThat(verdict).content().contains("errors=\"1\"");
+    }
+
+    @Test
+    void aCheckIsListedAndRunsWithAnySeedIfItIsSelected() {
+        assertThat(run("list")).isZero();
+        assertThat(text(out)).contains("crash-points", "catch-up");
+
+        assertThat(run("run", "--time=3s", "--checks=catch-up", "--report=" + directory))
+                .isZero();
+        assertThat(directory.resolve("junit.xml")).content().contains("good: catch-up", "--checks catch-up");
+        assertThat(run("run", "--time=3s", "--checks=operator")).isEqualTo(2);
+        assertThat(run("run", "--time=3s", "--checks=ketchup")).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("slow")
+    void aSimulatedSearchShrinksItsFailureAndReportsToCi() {
+        assertThat(run("run", "--within=1h", "--workload=set", "--nemesis=disk-lost-writes", "--report=" + directory))
+                .isOne();
+
+        assertThat(directory.resolve("summary.md")).content().contains("<h3>violation", "smallest run");
+        assertThat(run("replay", directory.resolve("shrunk/run.json").toString()))
+                .isOne();
     }
 
     @Test
@@ -170,6 +194,7 @@ class JepsenLiteTest extends CommandTest {
 
         assertThat(older).hasContent("evidence");
         assertThat(directory.resolve("unconfirmed-logs")).isNotEmptyDirectory();
+        assertThat(directory.resolve("unconfirmed/seed-1/logs")).isNotEmptyDirectory();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.raftkv.jepsen.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -15,8 +14,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -258,43 +254,6 @@ class SystemIT {
 
         assertThat(printed.status()).as(printed.text()).isEqualTo(2);
         assertThat(printed.text()).contains("accepted a write while all servers were killed or paused");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 0", "2, 2"})
-    void aSearchExcusesOnlyOneCrashThatDoesNotComeAgain(int crashes, int status) throws IOException {
-        var world = SystemWorld.of(SystemFile.read(system(CLIENT, "")), null, null, note -> {});
-        Path server = directory.resolve("server.py");
-        Path trigger = directory.resolve("crash");
-        // Only a cas crashes it, so it has started before.
-        Files.writeString(server, Files.readString(server).replace("def forward(request):\n", """
-                def forward(request):
-                    if name == "n2" and request["type"] == "cas" and os.path.exists("%1$s"):
-                        print("panic", flush=True)
-                        os.remove("%1$s")
-                        os._exit(2)
-                """.formatted(trigger)));
-        var text = new StringWriter();
-        var out = new PrintWriter(text, true);
-        var seed = new AtomicLong();
-
-        int code = new SystemSearch(
-                        world,
-                        new RunReport(out, out, null, "", Files.createDirectory(directory.resolve("report")), false))
-                .search(
-                        next -> {
-                            if (seed.incrementAndGet() <= crashes) {
-                                assertThatNoException().isThrownBy(() -> Files.createFile(trigger));
-                            }
-                            return world.system().test("none", next).time(Duration.ofSeconds(3));
-                        },
-                        1,
-                        () -> seed.get() <= crashes,
-                        null);
-
-        assertThat(code).as(text.toString()).isEqualTo(status);
-        assertThat(text.toString()).contains("a server ended by itself in " + crashes);
-        assertThat(report("unconfirmed/logs/n2.log")).contains("panic");
     }
 
     @Test

@@ -3,8 +3,19 @@ package io.raftkv.jepsen.selftest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.RunFile;
+import io.raftkv.jepsen.run.SavedRun;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sim.Build;
+import io.raftkv.jepsen.sim.SimulatedWorld;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The scenarios that bring servers or stores of their own. The injected bugs of the group {@code rare} show that they can fail. */
 class SelfTestsTest {
@@ -18,5 +29,22 @@ class SelfTestsTest {
     @Test
     void theStoresOnRocksDbSurvivePowerLosses() {
         assertThat(RocksScenario.run(4)).isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
+    void selectedChecksRunWithAnySeedAndAreSavedWithTheRun(@TempDir Path directory) throws IOException {
+        var plan = Plan.of(TestSpec.of("register", "none", 1)
+                .checks(List.of("isolated-follower", "lease-outage", "member-changes"))
+                .nodes(1)
+                .time(Duration.ofSeconds(3)));
+
+        TestResult result = SimulatedWorld.run(plan, Build.CORRECT);
+        RunFile.write(SavedRun.of("sim", plan, result), directory.resolve("run.json"));
+
+        assertThat(result.isGood()).as(result.findings().toString()).isTrue();
+        assertThat(result.findings())
+                .extracting(TestResult.Finding::check)
+                .contains("isolated follower", "lease outage", "member changes");
+        assertThat(RunFile.read(directory.resolve("run.json")).plan()).isEqualTo(plan);
     }
 }

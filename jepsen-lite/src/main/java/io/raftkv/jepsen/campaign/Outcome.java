@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.command;
+package io.raftkv.jepsen.campaign;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
@@ -12,23 +12,19 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The result of a run, for the terminal and for the exit code. */
-record Outcome(TestResult result) {
+/** The result of a run, for the terminal. */
+public record Outcome(TestResult result) {
 
     private static final int LAST_FAULTS = 12;
 
     private static final Pattern SERVER = Pattern.compile("\\bS(\\d{1,3})\\b");
 
-    String word() {
+    public String word() {
         return result.conclusion().toString();
     }
 
-    int exitCode() {
-        return JepsenLite.exitCode(result.conclusion());
-    }
-
     /** One line with the result and the real time that the run took. */
-    void printSummary(PrintWriter out, double seconds) {
+    public void printSummary(PrintWriter out, double seconds) {
         out.printf(
                 "seed %d: %s; %d ok, %d fail, %d info, %d steps of faults, %.1f s%s%n",
                 result.spec().seed(),
@@ -42,7 +38,7 @@ record Outcome(TestResult result) {
     }
 
     /** The findings that are not good, and the faults. If the run ended early, only the faults before its end. */
-    void explain(PrintWriter out) {
+    public void explain(PrintWriter out) {
         printFindings(out);
         var program = result.spec().program();
         if (program == null) {

@@ -1,0 +1,321 @@
+package io.raftkv.jepsen.campaign;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftkv.jepsen.checker.Conclusion;
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessDraw;
+import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.RealRuns;
+import io.raftkv.jepsen.report.CiReport;
+import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.SavedRun;
+import io.raftkv.jepsen.run.SeedLoop;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the tests of successive seeds, confirms and shrinks a failure, and reports. An object is for one command. */
+public final class Campaign {
+
+    /**
+     * What the user has asked for.
+     *
+     * @param within the time of a search; null to search until the plan is complete
+     * @param requiresPlan whether the verdict is unknown if something is left untried
+     */
+    public record Options(long firstSeed, @Nullable Duration within, boolean shrinks, boolean requiresPlan) {}
+
+    private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
+
+    /** Some of the injected bugs need about so many simulated runs. */
+    private static final int FEW_RUNS = 100;
+
+    private record Failure(Worlds worlds, FinishedRun run) {}
+
+    private final Options options;
+    private final Coverage coverage;
+    private final Tally tally;
+    private final RunReport report;
+    private final CiReport ci;
+    private final LongSupplier clock;
+    private final long begun;
+    private boolean isSearch;
+    private @Nullable RealRuns realRuns;
+    private volatile @Nullable Failure violation;
+    private @Nullable FinishedRun last;
+    private Duration nextLine = BETWEEN_LINES;
+
+    /** The {@code title} names what is tested. */
+    public Campaign(String title, Options options, Coverage coverage, RunReport report) {
+        this(title, options, coverage, report, System::nanoTime);
+    }
+
+    Campaign(String title, Options options, Coverage coverage, RunReport report, LongSupplier clock) {
+        this.clock = clock;
+        this.begun = clock.getAsLong();
+        this.options = options;
+        this.coverage = coverage;
+        this.tally = new Tally(coverage);
+        this.report = report;
+        this.ci = new CiReport(title);
+    }
+
+    /** Adds a line about the whole campaign to the output and the summary. */
+    public void announce(String text) {
+        report.err().println(text);
+        ci.addNote(text);
+    }
+
+    /** Makes runs with real processes a part of a search in the simulation, and of its plan. The search must have a time. */
+    public void interleave(ProcessDraw draw, Worlds processes) {
+        coverage.checks(List.of(Coverage.REAL_PROCESSES));
+        Function<TestSpec, TestResult> trial = test -> {
+            try {
+                return perform(processes, Plan.of(test));
+            } catch (HarnessException | UncheckedIOException impossible) {
+                tally.addIncident(
+                        "with real processes: " + impossible.getMessage() + "; --world sim searches without them");
+                throw impossible;
+            }
+        };
+        realRuns = new RealRuns(
+                trial,
+                draw,
+                options.firstSeed(),
+                requireNonNull(options.within()),
+                this::elapsed,
+                report.err()::println);
+    }
+
+    /** Runs a number of tests one after the other, until one is not good. */
+    public Conclusion runEach(Worlds worlds, LongFunction<Plan> plans, int runs)
+            throws IOException, InterruptedException {
+        return run(
+                worlds,
+                plans,
+                1,
+                seed -> seed - options.firstSeed() < runs
+                        && requireNonNull(last).result().isGood());
+    }
+
+    /** Runs tests until one has a violation, or the time is up. Without a time, the tests must try what the plan still owes. */
+    public Conclusion search(Worlds worlds, LongFunction<TestSpec> tests, int threads)
+            throws IOException, InterruptedException {
+        isSearch = true;
+        return run(
+                worlds,
+                seed -> Plan.of(tests.apply(seed)),
+                threads,
+                seed -> options.within() == null ? tally.canProgress() : !isTimeUp() || tally.needsRetry());
+    }
+
+    /** Whether a slow run may be given up. A search needs one verdict, however slow the machine is. */
+    public boolean isOver() {
+        return violation != null || (tally.good() > 0 && isTimeUp());
+    }
+
+    private boolean isTimeUp() {
+        return options.within() != null && elapsed().compareTo(options.within()) >= 0;
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(clock.getAsLong() - begun);
+    }
+
+    private Conclusion run(Worlds worlds, LongFunction<Plan> plans, int threads, LongPredicate continues)
+            throws IOException, InterruptedException {
+        try {
+            SeedLoop.run(
+                    options.firstSeed(),
+                    threads,
+                    seed -> seed == options.firstSeed() || (violation == null && continues.test(seed)),
+                    seed -> runSeed(worlds, plans.apply(seed)));
+            Failure found = violation;
+            return found == null ? concludeWithoutViolation(requireNonNull(last)) : conclude(found);
+        } catch (RuntimeException | IOException | InterruptedException | Error failed) {
+            ci.addError(String.valueOf(failed.getMessage()));
+            report.warnOfOlderFiles();
+            throw failed;
+        } finally {
+            report.publish(ci);
+        }
+    }
+
+    private void runSeed(Worlds worlds, Plan plan) {
+        if (realRuns != null && (realRuns.runIfDue().isPresent() || violation != null)) {
+            return;
+        }
+        try {
+            if (perform(worlds, plan).isViolated() && realRuns != null) {
+                realRuns.end();
+            }
+        } catch (HarnessException | UncheckedIOException explained) {
+            throw explained;
+        } catch (RuntimeException bug) {
+            throw new IllegalStateException("the test of seed " + plan.spec().seed() + " failed: " + bug, bug);
+        }
+    }
+
+    /** Runs and records a test. In a search, a violation that the machine may have caused needs a second run. */
+    private TestResult perform(Worlds worlds, Plan plan) {
+        FinishedRun run = runOnce(worlds, plan);
+        boolean hasFailed =
+                run.result().isViolated() || (!run.isSimulated() && !run.hasRecovered() && (run.isReal() || !isOver()));
+        if (isSearch && hasFailed) {
+            run = confirmed(worlds, run);
+        } else if (isSearch
+                && run.isReal()
+                && !(run.result().isGood() && run.warnings().isEmpty())) {
+            report.keepWarning(run).ifPresent(this::note);
+        }
+        record(worlds, run);
+        if (isSearch
+                && realRuns == null
+                && run.isReal()
+                && tally.good() == 0
+                && run.result().history().events().isEmpty()) {
+            throw new HarnessException(run.doubts().getFirst().verdict().explanation());
+        }
+        return run.result();
+    }
+
+    private FinishedRun confirmed(Worlds worlds, FinishedRun first) {
+        if (first.result().isViolated() && (!first.isReal() || ProcessTrial.isCertain(first.result()))) {
+            return first;
+        }
+        note(report.keepIncident(first));
+        var runs = new ArrayList<>(List.of(first));
+        TestResult result = new ProcessTrial(test -> {
+                    runs.add(runOnce(worlds, first.world().plan()));
+                    return runs.getLast().result();
+                })
+                .confirm(first.result());
+        if (result.isViolated()) {
+            return runs.getLast();
+        }
+        runs.stream()
+                .skip(1)
+                .filter(second -> !second.result().isGood())
+                .forEach(second -> note(report.keepIncident(second)));
+        tally.addIncident("seed " + result.spec().seed() + (realRuns == null ? "" : " with real processes") + ": "
+                + first.reason());
+        return first.result(result);
+    }
+
+    private FinishedRun runOnce(Worlds worlds, Plan plan) {
+        World world = worlds.open(
+                plan, line -> report.err().println("seed " + plan.spec().seed() + ": " + line));
+        try {
+            FinishedRun run = FinishedRun.of(world);
+            report.printOutputOfPrograms(world);
+            return run;
+        } catch (HarnessException brokenOff) {
+            if (world instanceof Retelling opened) {
+                report.writeLogs(RunReport.ERROR_LOGS, opened);
+            }
+            throw brokenOff;
+        }
+    }
+
+    private synchronized void note(String text) {
+        ci.addNote(text);
+    }
+
+    private synchronized void record(Worlds worlds, FinishedRun run) {
+        TestResult result = run.result();
+        last = run;
+        tally.add(run);
+        Failure earlier = violation;
+        if (result.isViolated()
+                && (earlier == null
+                        || result.spec().seed() < earlier.run().result().spec().seed())) {
+            violation = new Failure(worlds, run);
+        }
+        if (isPrinted(run)) {
+            report.print(run, isSearch);
+        } else if (options.within() != null && !isTimeUp() && elapsed().compareTo(nextLine) >= 0) {
+            nextLine = elapsed().plus(BETWEEN_LINES);
+            report.err()
+                    .println(elapsed().toSeconds() + " s of " + options.within().toSeconds() + " s: " + tally.counts());
+        }
+        if (!isSearch || !run.isSimulated() || result.isViolated()) { // a search has thousands of simulated runs
+            ci.add(result, run.seconds(), report.again(run.world()));
+            run.warnings().forEach(warning -> ci.addNote("seed " + result.spec().seed() + ": " + warning));
+        }
+        if (run.isReal() || result.isViolated()) {
+            report.save(ci.unfinished());
+        }
+    }
+
+    /** Whether a run gets lines of its own. Those of a search on several threads do not. */
+    private boolean isPrinted(FinishedRun run) {
+        return !isSearch || (run.isReal() && realRuns == null);
+    }
+
+    private Conclusion conclude(Failure found) throws IOException {
+        FinishedRun run = found.run();
+        double seconds = elapsed().toMillis() / 1e3;
+        if (!isPrinted(run)) {
+            new Outcome(run.result()).printSummary(report.out(), seconds);
+        } else if (isSearch) {
+            report.out().printf(Locale.ROOT, "found after %.1f s%n", seconds);
+        }
+        report.conclude(run);
+        if (options.shrinks()) {
+            String smallest = Shrinking.of(run, found.worlds(), report);
+            report.out().println(smallest);
+            ci.addNote(smallest);
+        }
+        return Conclusion.VIOLATION;
+    }
+
+    private Conclusion concludeWithoutViolation(FinishedRun latest) throws IOException {
+        Verdict verdict = tally.verdict(elapsed().toMillis() / 1e3, options.requiresPlan());
+        if (!isSearch) {
+            report.conclude(latest);
+            if (!latest.result().isGood()) {
+                ci.conclude(new Verdict.Unknown("the last run has no verdict: " + latest.reason()));
+                return Conclusion.UNKNOWN;
+            }
+        } else {
+            explainSearch(latest);
+        }
+        if (isSearch
+                || !(verdict instanceof Verdict.Valid)
+                || !coverage.untriedFaults().isEmpty()) {
+            report.out().println(verdict.conclusion() + ": " + verdict.explanation());
+        }
+        ci.conclude(verdict);
+        return verdict.conclusion();
+    }
+
+    private void explainSearch(FinishedRun latest) throws IOException {
+        if (latest.world().name().equals(SavedRun.SYSTEM)) {
+            report.write(latest);
+            return;
+        }
+        report.warnOfOlderFiles();
+        if (tally.good() > 0 && !tally.lastDoubt().isEmpty()) {
+            report.out().println("the last run that showed too little was " + tally.lastDoubt());
+        }
+        if (tally.good() > 0 && tally.good() < FEW_RUNS) {
+            report.out()
+                    .println("little was tested: some bugs take " + FEW_RUNS
+                            + " runs or more to show; search for longer with --within, or on a less busy machine");
+        }
+    }
+}

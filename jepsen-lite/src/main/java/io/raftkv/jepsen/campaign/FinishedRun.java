@@ -1,0 +1,73 @@
+package io.raftkv.jepsen.campaign;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.report.ReplayableWorld;
+import io.raftkv.jepsen.run.Runner;
+import io.raftkv.jepsen.run.SavedRun;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.World;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A run with its world, which still has its logs, and with the real time that it took. */
+record FinishedRun(World world, TestResult result, double seconds) {
+
+    static FinishedRun of(World world) {
+        long begun = System.nanoTime();
+        TestResult result = Runner.run(world);
+        return new FinishedRun(world, result, (System.nanoTime() - begun) / 1e9);
+    }
+
+    FinishedRun result(TestResult other) {
+        return new FinishedRun(world, other, seconds);
+    }
+
+    /** Whether it had real servers, which never do the same twice. */
+    boolean isReal() {
+        return !(world instanceof ReplayableWorld);
+    }
+
+    boolean isSimulated() {
+        return world.name().equals(SavedRun.SIMULATION);
+    }
+
+    List<Finding> doubts() {
+        return result.findings().stream()
+                .filter(finding -> !(finding.verdict() instanceof Verdict.Valid))
+                .toList();
+    }
+
+    /** The first line of the first finding that is not good; empty for a good run. */
+    String reason() {
+        return doubts().stream()
+                .flatMap(finding -> finding.verdict().explanation().lines())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Whether its checks have passed with something to check. Another fault or operation may still have had no effect. */
+    boolean wasChecked() {
+        return hasRecovered()
+                && result.count(EventType.OK) > 0
+                && doubts().stream().allMatch(finding -> finding.check().equals("test"));
+    }
+
+    boolean hasRecovered() {
+        return result.findings().stream()
+                .anyMatch(finding -> finding.check().equals("recovery") && finding.verdict() instanceof Verdict.Valid);
+    }
+
+    /** What is strange about the run, but does not change its verdict. */
+    List<String> warnings() {
+        return Stream.concat(
+                        result.findings().stream()
+                                .map(finding -> finding.verdict().explanation())
+                                .filter(text -> text.startsWith("warning: ")),
+                        world instanceof ReplayableWorld replayable
+                                ? replayable.notes().stream().filter(note -> note.startsWith("note: "))
+                                : Stream.empty())
+                .toList();
+    }
+}

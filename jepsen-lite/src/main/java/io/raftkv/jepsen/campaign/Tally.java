@@ -1,0 +1,84 @@
+package io.raftkv.jepsen.campaign;
+
+import io.raftkv.jepsen.checker.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Counts the runs of a campaign, and has the rule for when a campaign without a violation is good. Thread-safe. */
+final class Tally {
+
+    private final Coverage coverage;
+    private final List<String> incidents = new ArrayList<>();
+    private int runs;
+    private int good;
+    private int checked;
+    private int warned;
+    private long operations;
+    private String lastDoubt = "";
+
+    Tally(Coverage coverage) {
+        this.coverage = coverage;
+    }
+
+    synchronized void add(FinishedRun run) {
+        coverage.add(run);
+        runs++;
+        good += run.result().isGood() ? 1 : 0;
+        checked += run.wasChecked() ? 1 : 0;
+        warned += run.warnings().isEmpty() ? 0 : 1;
+        operations += run.result().history().operations().size();
+        if (!run.result().isGood()) {
+            lastDoubt = "seed " + run.result().spec().seed() + ": " + run.reason();
+        }
+    }
+
+    /** Notes a crash or a hang that is no proven violation, or a run that could not be carried out. */
+    synchronized void addIncident(String text) {
+        incidents.add(text);
+    }
+
+    synchronized int good() {
+        return good;
+    }
+
+    /** Whether a fault that has missed should get another run, even after the time is up. */
+    synchronized boolean needsRetry() {
+        return incidents.isEmpty() && checked > 0 && coverage.faultToRetry().isPresent();
+    }
+
+    /** Whether more runs can bring the plan nearer to its end. They cannot if none of the first ones could be checked. */
+    synchronized boolean canProgress() {
+        return (runs < Coverage.MAX_ATTEMPTS && good == 0)
+                || (checked > 0
+                        && (coverage.faultToRetry().isPresent()
+                                || !coverage.untriedFaults().isEmpty()));
+    }
+
+    synchronized String counts() {
+        return good + " of " + runs + " runs were good, " + operations + " operations";
+    }
+
+    /** The seed and the reason of the last run that was not good; empty if there was none. */
+    synchronized String lastDoubt() {
+        return lastDoubt;
+    }
+
+    /** The verdict, explained in one line. With {@code requiresPlan}, nothing may be left untried. */
+    synchronized Verdict verdict(double seconds, boolean requiresPlan) {
+        String failed = coverage.failed();
+        String untried = coverage.untried();
+        boolean isGood = good > 0 && incidents.isEmpty() && failed.isEmpty() && (untried.isEmpty() || !requiresPlan);
+        String text = String.format(Locale.ROOT, "no violation in %.1f s; %s", seconds, counts())
+                + (warned == 0 ? "" : "; " + warned + " with warnings")
+                + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
+                + (untried.isEmpty() ? "" : "; left untried: " + untried)
+                + (incidents.isEmpty()
+                        ? ""
+                        : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())
+                + (good == 0 && incidents.isEmpty() ? "; " + lastDoubt : "");
+        return isGood
+                ? new Verdict.Valid(text + (untried.isEmpty() ? "; the plan is complete" : ""))
+                : new Verdict.Unknown(text);
+    }
+}

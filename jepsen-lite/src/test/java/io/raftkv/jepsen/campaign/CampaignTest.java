@@ -1,0 +1,259 @@
+package io.raftkv.jepsen.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.checker.Conclusion;
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessDraw;
+import io.raftkv.jepsen.report.MessageRow;
+import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rule for a good campaign, with made-up real servers. */
+class CampaignTest {
+
+    private static final List<String> FAULTS = List.of("kill", "pause", "restart");
+    private static final Finding RECOVERED = new Finding("recovery", new Verdict.Valid("in time"));
+    private static final Finding STUCK = new Finding("recovery", new Verdict.Invalid("no <server> serves"));
+
+    @TempDir
+    private Path directory;
+
+    private final StringWriter output = new StringWriter();
+    private final Coverage coverage = Coverage.ofRetried(FAULTS);
+    private final List<String> tried = new ArrayList<>();
+    private Predicate<String> takesEffect = fault -> true;
+    private IntFunction<List<Finding>> findingsOfRun = number -> List.of(RECOVERED);
+    private int failedRequests;
+
+    @Test
+    void aSearchWithoutATimeEndsWhenItsPlanIsComplete() throws Exception {
+        assertThat(search(null, true)).isEqualTo(Conclusion.GOOD);
+        assertThat(tried).isEqualTo(FAULTS);
+        assertThat(headline()).endsWith("the plan is complete");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, GOOD, 0", "true, UNKNOWN, 1"})
+    void whatTheTimeLeavesUntriedIsInTheHeadline(boolean requiresPlan, Conclusion expected, int errors)
+            throws Exception {
+        assertThat(search(Duration.ZERO, requiresPlan)).isEqualTo(expected);
+        assertThat(headline()).endsWith("left untried: faults (pause, restart)");
+        assertThat(directory.resolve("summary.md")).content().contains("(pause, restart)</h3>");
+        assertThat(directory.resolve("junit.xml")).content().contains("errors=\"" + errors);
+    }
+
+    @Test
+    void aFaultThatNeverTakesEffectIsRetriedAndThenNamed() throws Exception {
+        takesEffect = fault -> !fault.equals("pause");
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(tried).containsExactly("kill", "pause", "pause", "pause", "restart");
+        assertThat(headline()).contains("never took effect", "faults (pause)");
+    }
+
+    @Test
+    void aFaultThatMissesByChanceIsRetriedEvenAfterTheTime() throws Exception {
+        takesEffect = fault -> tried.size() > 1;
+
+        assertThat(search(Duration.ZERO, false)).isEqualTo(Conclusion.GOOD);
+        assertThat(tried).containsExactly("kill", "kill");
+    }
+
+    @Test
+    void faultsDoNotCountInRunsThatNoCheckerCouldDecide() throws Exception {
+        findingsOfRun = number -> List.of(RECOVERED, new Finding("linearizable", new Verdict.Unknown("out of time")));
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(headline()).contains("faults (kill)", "checks (linearizable)", "seed 3: out of time");
+    }
+
+    @Test
+    void anOperationThatNeverSucceedsIsNamed() throws Exception {
+        failedRequests = 20;
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(headline()).contains("operations (cas in real register)");
+    }
+
+    @Test
+    void eachHangThatDoesNotRepeatIsKeptAndTheSearchIsNotGood() throws Exception {
+        findingsOfRun = number -> List.of(number == 1 || number == 4 ? STUCK : RECOVERED);
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(directory.resolve("unconfirmed/seed-1/logs/n1.log")).hasContent("run 1");
+        assertThat(directory.resolve("unconfirmed/seed-3/logs/n1.log")).hasContent("run 4");
+        assertThat(directory.resolve("summary.md"))
+                .content()
+                .contains("seed-1: no &lt;server&gt;", "seed-3: no &lt;server&gt;");
+    }
+
+    @Test
+    void aHangThatRepeatsIsAViolationAndIsShrunk() throws Exception {
+        findingsOfRun = number -> List.of(STUCK);
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.VIOLATION);
+        assertThat(directory.resolve("logs/n1.log")).hasContent("run 2");
+        assertThat(output.toString()).contains("shortest schedule: 0 steps");
+        assertThat(directory.resolve("shrunk/run.json")).exists();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"crashed, VIOLATION", "killed, UNKNOWN"})
+    void oneCrashIsAViolationUnlessTheKernelMayHaveCausedIt(String kind, Conclusion expected) throws Exception {
+        var crash = new Finding("processes", new Verdict.Invalid("n1 ended", Set.of(kind), List.of()));
+        findingsOfRun = number -> number == 1 ? List.of(RECOVERED, crash) : List.of(RECOVERED);
+
+        assertThat(search(null, false)).isEqualTo(expected);
+    }
+
+    @Test
+    void aWarningOfAnEarlyRunIsKeptAndIsInTheSummary() throws Exception {
+        var warning = new Finding("answers", new Verdict.Valid("warning: n2 never answered ok"));
+        findingsOfRun = number -> number == 1 ? List.of(RECOVERED, warning) : List.of(RECOVERED);
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.GOOD);
+        assertThat(directory.resolve("warnings/seed-1/logs/n1.log")).hasContent("run 1");
+        assertThat(directory.resolve("summary.md")).content().contains("1 with warnings", "n2 never answered ok");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSearchInBothWorldsIsNotGoodIfARealRunCannotBegin(boolean throwsError) throws Exception {
+        var clock = new AtomicLong();
+        var campaign = new Campaign(
+                "test",
+                new Campaign.Options(1, Duration.ofMinutes(10), false, false),
+                Coverage.ofRandom(List.of()),
+                report(),
+                clock::get);
+        var realRuns = new AtomicInteger();
+        campaign.interleave(ProcessDraw.besideSimulation(null), (plan, progress) -> {
+            realRuns.incrementAndGet();
+            if (throwsError) {
+                throw new HarnessException("no login");
+            }
+            return new MadeUpWorld(
+                    plan,
+                    0,
+                    new History(List.of()),
+                    List.of(new Finding("start", new Verdict.Invalid("no login"))),
+                    takesEffect);
+        });
+
+        Conclusion conclusion = campaign.search(
+                this::open,
+                seed -> {
+                    clock.addAndGet(Duration.ofMinutes(4).toNanos());
+                    return TestSpec.of("register", "none", seed);
+                },
+                1);
+
+        assertThat(conclusion).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(headline()).contains("with real processes: no login");
+        assertThat(realRuns).hasValue(throwsError ? 1 : 2);
+    }
+
+    private RunReport report() {
+        var out = new PrintWriter(output);
+        return new RunReport(out, out, null, "", directory, null, Set.of());
+    }
+
+    private Conclusion search(Duration within, boolean requiresPlan) throws Exception {
+        return new Campaign("test", new Campaign.Options(1, within, true, requiresPlan), coverage, report())
+                .search(
+                        this::open,
+                        seed -> TestSpec.of(
+                                "register",
+                                coverage.faultToRetry()
+                                        .orElseGet(
+                                                () -> coverage.untriedFaults().getFirst()),
+                                seed),
+                        1);
+    }
+
+    private String headline() {
+        return output.toString().lines().toList().getLast();
+    }
+
+    private World open(Plan plan, Consumer<String> progress) {
+        tried.add(plan.spec().nemesis());
+        var events = new ArrayList<Event>();
+        for (int i = 0; i <= failedRequests; i++) {
+            for (EventType type : List.of(EventType.INVOKE, i == 0 ? EventType.OK : EventType.FAIL)) {
+                events.add(new Event(events.size(), 0, type, i == 0 ? "read" : "cas", null, null, null));
+            }
+        }
+        return new MadeUpWorld(plan, tried.size(), new History(events), findingsOfRun.apply(tried.size()), takesEffect);
+    }
+
+    private record MadeUpWorld(
+            Plan plan, int number, History history, List<Finding> found, Predicate<String> takesEffect)
+            implements World, Retelling {
+        @Override
+        public String name() {
+            return "process";
+        }
+
+        @Override
+        public void runClientsAndFaults() {}
+
+        @Override
+        public void heal() {}
+
+        @Override
+        public void checkRecovery(List<Finding> findings) {
+            findings.addAll(found);
+        }
+
+        @Override
+        public boolean hasStruck(String nemesis) {
+            return takesEffect.test(nemesis);
+        }
+
+        @Override
+        public long idleClients() {
+            return 0;
+        }
+
+        @Override
+        public void judge(Verdict tested, List<Finding> findings) {
+            findings.add(new Finding("test", tested));
+        }
+
+        @Override
+        public List<MessageRow> rows(long from, long to) {
+            return List.of();
+        }
+
+        @Override
+        public Map<String, String> logs() {
+            return Map.of("n1", "run " + number);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.raftkv.jepsen.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftkv.jepsen.net.Namespaces;
+import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.Shell;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a described system must do to be good. The tester is a process here, so that each test has its own environment and limits. */
+@Tag("slow")
+class SystemVerdictIT {
+
+    @TempDir
+    private Path directory;
+
+    private final Map<String, String> environment = new HashMap<>();
+    private String output = "";
+
+    @BeforeEach
+    void describeTheSystem() throws IOException {
+        assumeTrue(Namespaces.objection().isEmpty(), Namespaces.objection());
+        for (String name : List.of("store.py", "client.py")) {
+            Files.copy(Path.of("src/test/resources/systems", name), directory.resolve(name));
+        }
+        Files.writeString(directory.resolve("system.yaml"), """
+                servers: 1
+                ports: {client: 7000, stream: 7001}
+                start: python3 store.py ${name} ${data} ${port} ${n1.address} ${n1.port.stream}
+                ready: {logs: serving}
+                client: python3 client.py ${address} ${port}
+                workload: txn-list-append
+                consistency: serializable
+                faults: [pause, kill-all]
+                fault-interval: 500ms
+                proxies: true
+                """);
+        // Tests of a loss wait for a third of this limit.
+        script(
+                "jepsen-lite",
+                "exec \"$JAVA\" -XX:TieredStopAtLevel=1 -Draftkv.jepsen.patience=21 $OPTIONS "
+                        + JepsenLite.class.getName() + " \"$@\"");
+        environment.put(
+                "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        environment.put("CLASSPATH", System.getProperty("java.class.path"));
+        environment.put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+    }
+
+    @Test
+    void aSearchSaysHowLongItsPlanTakesAndCompletesIt() throws Exception {
+        assertStatus(0, "--require-plan");
+        assertThat(output).containsSubsequence("under pause, kill-all; that takes about", "the plan is complete");
+    }
+
+    @Test
+    void droppedTransactionsAreLostAndTheReportRepeatsThatElsewhere() throws Exception {
+        environment.put("BUG", "drops-blind-writes");
+
+        assertStatus(1, "--nemesis none --time 2s");
+        assertThat(output)
+                .contains("violation: durability", "lost everywhere")
+                .doesNotContain("violation: serializability");
+        assertThat(directory.resolve("report/history.jsonl")).content().contains("\"node\":\"n1\"");
+        assertThat(directory.resolve("report/version.txt")).content().contains("Python 3");
+        assertThat(shell("mv report 'sent away' && rm system.yaml *.py && sh 'sent away/reproduce.sh'"))
+                .as(output)
+                .isOne();
+        assertThat(output).contains("violation: durability");
+    }
+
+    @Test
+    void theOldestKeyIsReadBack() throws Exception {
+        environment.put("BUG", "forgets-first-key");
+
+        assertStatus(1, "--rate 600 --time 5s" + schedule("4500ms kill start kill all"));
+        assertThat(output).containsSubsequence("lost everywhere", "kill start", "first missed");
+    }
+
+    /** TCP retransmits after about 13 s and 27 s, and the second is later than the limit without partitions. */
+    @Test
+    void aReplicaThatWaitsForARetransmissionIsGood() throws Exception {
+        assertStatus(0, "--nodes 2 --rate 20 --time 17s" + schedule("1000ms cut start partition-one S2"));
+    }
+
+    @Test
+    void aReplicaThatNeverCatchesUpIsNamedWithTheLimit() throws Exception {
+        environment.put("BUG", "never-replicates");
+
+        assertStatus(1, "--nodes 2 --nemesis none --time 1s");
+        assertThat(output).contains("a replica lags: n2", "limit of 7 s").doesNotContain("lost everywhere");
+    }
+
+    @Test
+    void aReplicaThatNeverServesAgainIsNotGood() throws Exception {
+        environment.put("BUG", "stuck-replica");
+
+        assertStatus(2, "--nodes 2 --rate 50 --time 4s" + schedule("3500ms kill start kill S2"));
+        assertThat(output).contains("n2 served before the faults");
+    }
+
+    @Test
+    void aCrashThatDoesNotComeAgainEndsASearch() throws Exception {
+        environment.put("BUG", "crashes-once");
+
+        assertStatus(1, "--no-shrink");
+        assertThat(directory.resolve("report/summary.md")).content().contains("n1 ended by itself", "panic");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"namespaces", "proxy"})
+    void killedServersLeaveNoSharedMemory(String network) throws Exception {
+        String key = Long.toString(1_930_000_000L + ProcessHandle.current().pid());
+        environment.put("SHARED_KEY", key);
+
+        assertStatus(0, "--time 2s --network " + network + schedule("1000ms kill start kill all"));
+        assertThat(Path.of("/dev/shm/store-" + key)).doesNotExist();
+        assertThat(Path.of("/proc/sysvipc/shm")).content().doesNotContain(key);
+    }
+
+    @Test
+    void aClockJumpsInALocaleWithADecimalComma() throws Exception {
+        assumeTrue(new FaketimeClocks().objection().isEmpty(), "needs libfaketime (Debian: faketime)");
+        assumeTrue(
+                shell("localedef -i de_DE -f UTF-8 ./de_DE.UTF-8") == 0,
+                "needs the sources of locales (Debian: locales)");
+        environment.putAll(Map.of("LOCPATH", directory.toString(), "LC_ALL", "de_DE.UTF-8"));
+
+        assertStatus(0, "--time 2s" + schedule("500ms clock-jump start clock-jump S1 900ms"));
+        assertThat(output).contains("clock-jump 1 of 1");
+    }
+
+    @Test
+    @Tag("root")
+    void serversKeepTheirEnvironmentThroughASudoThatPassesNothingOn() throws Exception {
+        assumeTrue(Shell.isRootOnLinux(), "the stand-in for sudo needs root");
+        script("unshare", "exit 1");
+        script("sudo", "shift; exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin \"$@\"");
+        environment.putAll(Map.of("BUG", "crashes-once", "OPTIONS", "-Duser.name=runner"));
+
+        assertStatus(1, "--nemesis none --time 1s");
+        assertThat(output).contains("panic");
+    }
+
+    private String schedule(String steps) throws IOException {
+        Files.writeString(directory.resolve("faults"), steps);
+        return " --schedule faults";
+    }
+
+    private void script(String name, String text) throws IOException {
+        Path file = Files.createDirectories(directory.resolve("bin")).resolve(name);
+        assertThat(Files.writeString(file, "#!/bin/sh\n" + text + "\n").toFile().setExecutable(true))
+                .isTrue();
+    }
+
+    private void assertStatus(int expected, String flags) throws Exception {
+        assertThat(shell("jepsen-lite run --system system.yaml --report report " + flags))
+                .as(output)
+                .isEqualTo(expected);
+    }
+
+    private int shell(String command) throws Exception {
+        var builder = new ProcessBuilder("sh", "-c", command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return process.waitFor();
+    }
+}
