@@ -142,7 +142,8 @@ public final class Campaign {
             SeedLoop.run(
                     options.firstSeed(),
                     threads,
-                    seed -> seed == options.firstSeed() || (violation == null && continues.test(seed)),
+                    seed -> seed == options.firstSeed()
+                            || (violation == null && !tally.hasTooManyIncidents() && continues.test(seed)),
                     seed -> runSeed(worlds, plans.apply(seed)));
             Failure found = violation;
             return found == null ? concludeWithoutViolation(requireNonNull(last)) : conclude(found);

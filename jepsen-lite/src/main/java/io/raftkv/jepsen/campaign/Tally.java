@@ -8,6 +8,9 @@ import java.util.Locale;
 /** Counts the runs of a campaign, and has the rule for when a campaign without a violation is good. Thread-safe. */
 final class Tally {
 
+    /** Each incident is kept with its logs, so a search must not collect them without end. */
+    private static final int MAX_INCIDENTS = 20;
+
     private final Coverage coverage;
     private final List<String> incidents = new ArrayList<>();
     private int runs;
@@ -36,6 +39,10 @@ final class Tally {
     /** Notes a crash or a hang that is no proven violation, or a run that could not be carried out. */
     synchronized void addIncident(String text) {
         incidents.add(text);
+    }
+
+    synchronized boolean hasTooManyIncidents() {
+        return incidents.size() >= MAX_INCIDENTS;
     }
 
     synchronized int good() {

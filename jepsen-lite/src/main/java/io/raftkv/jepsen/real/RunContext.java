@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public record RunContext(Plan plan, TempDirectory temp, RunTimer timer, Recorder recorder, Consumer<String> progress) {
 
     /** Linux doubles the time between two retransmissions up to this. */
-    private static final Duration MAX_RETRANSMISSION = Duration.ofSeconds(120);
+    private static final Duration MAX_RETRANSMISSION = Duration.ofMinutes(2);
 
     /**
      * How long a connection may stay silent after everything is healed. TCP waits about as long as its packets were lost, and

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that every acknowledged write is at every server in the end. Most consistency models allow a store to lose a write, by
- * ordering it after all reads. Events must name their {@linkplain Event#node server}, and the last operation that only reads a
+ * ordering it after all reads. Events must name their server, and the last operation that only reads a
  * key at a server is its final read there.
  */
 public final class DurabilityChecker implements Checker {
