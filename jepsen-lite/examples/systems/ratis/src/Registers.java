@@ -78,13 +78,15 @@ public final class Registers extends BaseStateMachine {
         } else if (BUG.equals("stale-read") && command.startsWith("read")) {
             return new Answer(200, execute(command)); // without asking whether this server still leads
         }
+        // With ReadIndex, a leader that was cut off has answered stale reads. So reads go through the log, unless READS=index.
+        boolean skipsLog = command.startsWith("read") && "index".equals(System.getenv("READS"));
         var submitted = server.submitClientRequestAsync(RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(server.getId())
                 .setGroupId(GROUP)
                 .setCallId(calls.incrementAndGet())
                 .setMessage(Message.valueOf(command))
-                .setType(command.startsWith("read") ? RaftClientRequest.readRequestType() : RaftClientRequest.writeRequestType())
+                .setType(skipsLog ? RaftClientRequest.readRequestType() : RaftClientRequest.writeRequestType())
                 .build());
         if (BUG.equals("early-ack") && command.startsWith("write")) {
             return new Answer(200, ""); // without waiting for the commit
