@@ -75,13 +75,17 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
         return drawn.contains(part) ? ifDrawn : otherwise;
     }
 
-    /** The kinds of faults that some test can have. */
+    /**
+     * The kinds of faults that a search owes. It owes {@code flapping-primaries} only if the user names it, because that fault waits
+     * for messages between nodes, which a correct program need not send.
+     */
     public List<String> kinds() {
         var groups = groups(choose(Part.NODES, 5, usual.nodes()), Objects.requireNonNull(usual.program()));
         return choose(
                 Part.FAULTS,
                 groups.stream()
                         .flatMap(List::stream)
+                        .filter(kind -> !kind.equals(Nemeses.FLAPPING_PRIMARIES))
                         .filter(kind -> Nemeses.canAffect(kind, choose(Part.NODES, 5, usual.nodes())))
                         .toList(),
                 Nemeses.names(usual.nemesis()));
