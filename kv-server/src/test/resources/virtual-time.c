@@ -157,8 +157,11 @@ int epoll_wait(int epoll, struct epoll_event *events, int capacity, int millis) 
     return ready;
 }
 
-// Only the JVM's thread for signals waits like this.
+// The JVM's thread for signals waits like this for the whole run. Others use a semaphore as a lock, which must not let time pass.
 int sem_wait(sem_t *semaphore) {
+    char name[16];
+    pthread_getname_np(pthread_self(), name, sizeof name);
+    if (strcmp(name, "Signal Dispatch") != 0) return REAL(sem_wait)(semaphore);
     add_working(-1);
     int result = REAL(sem_wait)(semaphore);
     add_working(1);

@@ -250,6 +250,21 @@ class LostMajorityIT {
     }
 
     @Test
+    void interruptedStepCanBeRepeatedButNeverReplacesDataThatWasMovedBack() throws IOException {
+        copySurvivor(cluster.data(1));
+        Files.createFile(cluster.data(1).resolve("INCOMPLETE"));
+        String recover = "recover %s --name=n1 --initial-advertise-peer-urls=%s --data-dir=%s"
+                .formatted(images.resolve("n1"), cluster.peerUrl(1), cluster.data(1));
+        assertThat(kvutl(recover).failed()).contains("is not empty");
+
+        Files.delete(cluster.data(1).resolve("member"));
+        kvutl(recover).ok();
+
+        cluster.start(1);
+        assertRecovered();
+    }
+
+    @Test
     void forgottenForceFlagDoesNotSplitARestoredCluster() {
         String members = "n1=%s,n2=%s,n3=%s".formatted(cluster.peerUrl(1), cluster.peerUrl(2), cluster.peerUrl(3));
         for (int member = 1; member <= 2; member++) {

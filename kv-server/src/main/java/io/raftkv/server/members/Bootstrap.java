@@ -5,6 +5,7 @@ import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
+import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.InitialCluster;

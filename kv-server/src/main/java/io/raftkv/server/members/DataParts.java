@@ -5,6 +5,7 @@ import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +124,13 @@ public final class DataParts {
     }
 
     private static boolean isMountPoint(Path directory) throws IOException {
+        Path mounts = Path.of("/proc/self/mounts");
+        if (Files.isReadable(mounts)) { // Linux also has bind mounts, which are on the device of their parent
+            String listed = " " + directory.toRealPath().toString().replace(" ", "\\040") + " ";
+            if (new String(Files.readAllBytes(mounts), StandardCharsets.UTF_8).contains(listed)) {
+                return true;
+            }
+        }
         return directory.getFileSystem().supportedFileAttributeViews().contains("unix")
                 && !Files.getAttribute(directory, "unix:dev")
                         .equals(Files.getAttribute(directory.resolve(".."), "unix:dev"));

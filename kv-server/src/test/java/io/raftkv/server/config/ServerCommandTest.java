@@ -391,7 +391,7 @@ class ServerCommandTest {
             --initial-cluster=http://localhost:2380            | --initial-cluster 'http://localhost:2380': expected name=http://host:port
             --initial-cluster=a=http://h:1,a=http://h:2        | --initial-cluster contains the name a twice: each member needs its own name and has one peer URL
             --initial-cluster=a=http://h:1,b=http://h:1        | --initial-cluster has http://h:1 for both a and b: each member needs its own peer URL
-            --initial-cluster-state=old                        | --initial-cluster-state 'old': expected 'new', 'existing' or 'auto'
+            --initial-cluster-state=old                        | --initial-cluster-state 'old': expected 'new', 'existing', 'join' or 'auto'
             --max-learners=0                                   | --max-learners 0: must be at least 1
             --snapshot-count=0                                 | --snapshot-count 0: must be at least 1
             --snapshot-catchup-entries=-1                      | --snapshot-catchup-entries -1: must not be negative

@@ -21,7 +21,7 @@ class FormerDataTest {
         Files.createDirectories(dataDir.resolve("raft"));
         Files.createDirectories(dataDir.resolve("store"));
         var aside = dataDir.resolve("damaged");
-        var obstacle = Files.createDirectories(aside.resolve("store").resolve("obstacle"));
+        var obstacle = Files.createFile(Files.createDirectories(aside).resolve("store"));
         var former = new FormerData(dataDir, FormerData.Kind.DAMAGED, aside);
 
         assertThatThrownBy(former::moveAside).isInstanceOf(StartRefusedException.class);

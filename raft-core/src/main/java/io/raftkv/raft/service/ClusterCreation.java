@@ -143,28 +143,31 @@ record ClusterCreation(
     }
 
     private void create(Supplier<Content> reading) {
-        if (Identity.of(disk).isPresent() || hasSavedState()) {
+        if (Identity.of(disk).isPresent() || exists("state/state")) {
             MarkerFile.INCOMPLETE.requireAbsent(disk);
             throw new StorageException(
                     "data directory " + disk.describe() + " has data, and a cluster is created only once;"
                             + " start the server, or choose an empty directory");
         }
+        boolean wasInterrupted = exists(MarkerFile.INCOMPLETE.name());
         MarkerFile.INCOMPLETE.set(disk);
         Content content;
         try {
             content = reading.get();
             requireNoOtherCluster(Set.of(), content.source());
         } catch (RuntimeException refused) {
-            MarkerFile.INCOMPLETE.clear(disk); // nothing was written, so the server may still join a cluster
+            if (!wasInterrupted) {
+                MarkerFile.INCOMPLETE.clear(disk); // nothing was written, so the server may still join a cluster
+            }
             throw refused;
         }
         var alone = Configuration.of(new TreeMap<>(Map.of(identity.serverId(), address)));
         RecoverCluster.fromState(content.state(), disk, identity, new SnapshotMetadata(content.position(), alone));
     }
 
-    private boolean hasSavedState() {
+    private boolean exists(String file) {
         try {
-            return disk.exists("state/state");
+            return disk.exists(file);
         } catch (IOException e) {
             throw new StorageException(
                     "data directory " + disk.describe() + " cannot be read: " + FileTrouble.reason(e), e);

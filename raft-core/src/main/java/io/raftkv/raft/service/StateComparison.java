@@ -101,6 +101,11 @@ final class StateComparison extends RaftStatesGrpc.RaftStatesImplBase {
                     .toList();
         }
         StateChecksums result = atMostCommonIndex(answers, members);
+        if (!result.notCompared().isEmpty()) {
+            LOG.info(
+                    "some states were not compared, because their servers are down, behind, or of an earlier release servers={}",
+                    result.notCompared().stream().map(Long::toHexString).toList());
+        }
         if (result.differ()) {
             differences.increment();
             LOG.error(

@@ -48,6 +48,7 @@ public record CreationGuard(
                     || (peer.clusterId() == clusterId && !Transport.Introductions.conflict(nonces, peer.nonces()));
         }
 
+        /** Stricter than P 5.4.1, which needs a majority: a longer log of an earlier term may have committed entries. */
         private boolean mayBeBehind(PeerState peer) {
             LogPosition its = peer.lastEntry();
             return its == null || lastEntry == null || its.term() > lastEntry.term() || its.index() > lastEntry.index();
@@ -79,17 +80,18 @@ public record CreationGuard(
      * @return empty if it may be created
      */
     public Optional<Refusal> check(List<PeerState> running, Consumer<String> warnings) {
-        if (running.stream().anyMatch(peer -> peer.clusterId() == clusterId && otherMembers.contains(peer.id()))) {
-            return Optional
-                    .empty(); // this server is late and creates nothing; the handshake decides whether it may take part
-        }
+        // A late initial member does not create its own cluster again. The handshake decides whether it may take part.
+        boolean isLate =
+                running.stream().anyMatch(peer -> peer.clusterId() == clusterId && otherMembers.contains(peer.id()));
         var ofSource = running.stream()
                 .filter(peer -> source != null && source.mayInclude(peer))
                 .toList();
         var ofOthers = running.stream()
-                .filter(peer -> peer.id() != 0 && !ofSource.contains(peer))
+                .filter(peer ->
+                        peer.id() != 0 && !ofSource.contains(peer) && !(isLate && peer.clusterId() == clusterId))
                 .toList();
-        Optional<Refusal> refusal = checkSource(ofSource).or(() -> checkOtherClusters(ofOthers));
+        Optional<Refusal> refusal =
+                checkSource(ofSource).or(() -> checkOtherClusters(ofOthers)).or(() -> checkSilent(running));
         var leftOut = Stream.concat(ofSource.stream(), ofOthers.stream()).toList();
         if (refusal.isEmpty() && !leftOut.isEmpty()) {
             warnings.accept("these servers are running and are left out, with any writes that only they have: "
@@ -121,6 +123,19 @@ public record CreationGuard(
             return Optional.empty();
         }
         return Optional.of(new Refusal(reason, OptionalLong.of(source.clusterId())));
+    }
+
+    /** Several initial members wait for a majority of answers, but a single one would begin at once. */
+    private Optional<Refusal> checkSilent(List<PeerState> running) {
+        var silent = running.stream().filter(peer -> peer.id() == 0).toList();
+        if (silent.isEmpty() || source != null || !otherMembers.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refusal(
+                "members may be running, because these addresses accept connections, but give no answer: "
+                        + names(silent)
+                        + ". Stop them, check the TLS settings for peers, or take them out of this server's list",
+                OptionalLong.empty()));
     }
 
     private Optional<Refusal> checkOtherClusters(List<PeerState> peers) {

@@ -70,6 +70,19 @@ class CreationGuardTest {
     }
 
     @Test
+    void lateInitialMemberStillRespectsAnotherCluster() {
+        var bootstrap = new CreationGuard(NEW, Set.of(2L, 3L), null, Set.of());
+
+        assertThat(check(bootstrap, peer(NEW, 2, 1, 1), peer(FORMER, 4, 5, 1))).contains("cluster a exists");
+    }
+
+    @Test
+    void serverThatGivesNoAnswerPreventsAClusterOfOne() {
+        assertThat(check(new CreationGuard(NEW, Set.of(), null, Set.of()), PeerState.unidentified("a:2")))
+                .contains("give no answer: a:2");
+    }
+
+    @Test
     @Tag("slow")
     void memberThatHangsPreventsARecovery() throws IOException, InterruptedException {
         try (var hanging = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());

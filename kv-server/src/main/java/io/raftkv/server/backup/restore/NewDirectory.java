@@ -6,6 +6,7 @@ import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.DataParts;
+import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -38,15 +39,17 @@ public final class NewDirectory {
         boolean wasInterrupted = Files.exists(marker);
         boolean existed = Files.exists(dataDir);
         try {
-            if (!wasInterrupted && !DataParts.isEmpty(dataDir)) {
+            if (wasInterrupted ? hasDataOfAServer(dataDir) : !DataParts.isEmpty(dataDir)) {
                 throw new BackupException("data directory " + dataDir
                         + " is not empty: choose another --data-dir, or move the old data away");
             }
             var disk = NioDisk.open(dataDir);
-            MarkerFile.INCOMPLETE.set(disk);
+            if (!wasInterrupted) {
+                MarkerFile.INCOMPLETE.set(disk);
+            }
             try (var file = FileChannel.open(marker, StandardOpenOption.WRITE);
                     var lock = file.tryLock()) {
-                if (lock == null) {
+                if (lock == null || Files.notExists(marker)) {
                     throw new BackupException("another command is writing data directory " + dataDir + "; wait for it");
                 }
                 try {
@@ -71,6 +74,11 @@ public final class NewDirectory {
             throw new BackupException(
                     "data directory " + dataDir + " cannot be written to: " + FileTrouble.reason(e), e);
         }
+    }
+
+    /** After an interrupted step, an operator may have moved the former data back. */
+    private static boolean hasDataOfAServer(Path dataDir) {
+        return StoredIdentity.of(dataDir) != null && !StoredIdentity.isFreshlyRestored(dataDir);
     }
 
     private static void deleteParts(Path dataDir) throws IOException {
