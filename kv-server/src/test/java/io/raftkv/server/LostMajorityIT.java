@@ -156,6 +156,8 @@ class LostMajorityIT {
     @Test
     void forceIsRefusedWhileAnotherMemberWithDataRuns() {
         cluster.start(1, 2, 3);
+        List.of(1, 2, 3)
+                .forEach(member -> cluster.kvctl(member, "put shared yes").ok());
         cluster.stop(1);
         await().untilAsserted(() -> cluster.kvctl(2, "put missed yes").ok());
         cluster.stop(3);

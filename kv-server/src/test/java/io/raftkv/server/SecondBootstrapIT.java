@@ -150,8 +150,12 @@ class SecondBootstrapIT {
     }
 
     @Test
-    void theSecondClusterDoesNotKeepTheSurvivorFromBeingRecovered() {
-        cluster.startWith(1, "--force-new-cluster");
+    void theSurvivorIsRecoveredBesideTheSecondClusterOnlyIfTheOperatorAbandonsThat() {
+        String abandon = "--abandon-cluster=" + cluster.server(2).identity().hexClusterId();
+        assertThatThrownBy(() -> cluster.startWith(1, "--force-new-cluster"))
+                .hasMessageContainingAll("another bootstrap", abandon);
+
+        cluster.startWith(1, "--force-new-cluster", abandon);
 
         assertThat(cluster.kvctl(1, "get --from-key a").ok())
                 .contains("original")

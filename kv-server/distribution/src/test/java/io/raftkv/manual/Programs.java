@@ -43,7 +43,11 @@ final class Programs {
 
         add("exercise", create("raft.exercise.command.ExerciseCommand", new PrintWriter(new StringWriter())));
         add("kvutl", create("server.backup.command.Kvutl"));
-        for (String name : List.of("backup.command.SnapshotFile", "backup.command.Recover", "diagnose.DiagnoseFiles")) {
+        for (String name : List.of(
+                "backup.command.Init",
+                "backup.command.SnapshotFile",
+                "backup.command.Recover",
+                "diagnose.DiagnoseFiles")) {
             addSubcommand("kvutl", create("server." + name + "Command", System.out));
         }
         add("cluster", create("server.localcluster.ClusterCommand"));

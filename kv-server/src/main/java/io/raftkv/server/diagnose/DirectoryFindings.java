@@ -110,7 +110,7 @@ final class DirectoryFindings {
                                 + other.owner().hexClusterId() + ", not "
                                 + cluster.getFirst().owner().hexClusterId(),
                         "a cluster that was recovered or restored has a new id, and the directories of the former one must not be"
-                                + " started again. Repeat this command with only those of the cluster that clients used last");
+                                + " started again. Repeat this command with only those of the newer cluster, even if they are fewer");
             }
         }
         for (var namesakes : group(cluster, directory -> directory.owner().name())) {

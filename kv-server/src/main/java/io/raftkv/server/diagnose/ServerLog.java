@@ -94,7 +94,8 @@ final class ServerLog {
                     Problem.OTHER_CLUSTER,
                     "belongs to cluster \\w+, not |is forming cluster ",
                     "met a server of another cluster",
-                    "check --data-dir, --initial-cluster and --initial-cluster-token of both servers"),
+                    "after a restore or recovery, stop the members of the former cluster, and move their data away. Otherwise"
+                            + " check --data-dir, --initial-cluster and --initial-cluster-token of both servers"),
             new Rule(
                     Problem.OTHER_CLUSTER,
                     "comes from another bootstrap of cluster ",

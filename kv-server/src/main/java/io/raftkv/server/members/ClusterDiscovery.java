@@ -181,14 +181,14 @@ final class ClusterDiscovery {
     }
 
     private @Nullable ClusterIdentity found() {
-        var current = candidate.currentAnswer();
-        if (!current.getRefusal().isEmpty()) {
-            return waitFor("no member of --initial-cluster answers, but " + current.getRefusal());
-        }
         if (!config.cluster().startUnlessLost().equals(ClusterStart.AUTO) && !candidate.isAskedToInit()) {
             return report(
                     "no cluster found; start its members. If it is a new one, run 'kvutl init' once; if its data is lost,"
                             + " see kv-server/docs/recovery.md");
+        }
+        var current = candidate.currentAnswer();
+        if (!current.getRefusal().isEmpty()) {
+            return waitFor("no member of --initial-cluster answers, but " + current.getRefusal());
         }
         var candidates = peers.candidates(others(config));
         var silent = others(config).stream()

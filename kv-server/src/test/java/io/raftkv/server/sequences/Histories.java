@@ -85,7 +85,7 @@ final class Histories {
         var write = new Write(
                 value, machine, members.getOrDefault(machine.host, 0L), sentAt, System.nanoTime(), ack, members);
         var history = histories.reversed().stream()
-                .filter(each -> continues(write, each))
+                .filter(each -> continues(write, each) && !isRecoveredFromElsewhere(write, each))
                 .findFirst()
                 .orElse(null);
         long seenRevision = 0;
@@ -115,6 +115,14 @@ final class Histories {
                                                 && earlier.ack()
                                                         .writes()
                                                         .containsAll(write.ack().writes())));
+    }
+
+    /** A recovery that reuses the id of an ancestor can have all of that one's writes, and still begins a new history. */
+    private static boolean isRecoveredFromElsewhere(Write write, List<Write> history) {
+        return write.machine().creations.stream()
+                .filter(creation -> !creation.isUsed && write.ack().writes().containsAll(creation.promisedWrites))
+                .anyMatch(creation ->
+                        history.stream().noneMatch(each -> each.ack().writes().containsAll(creation.promisedWrites)));
     }
 
     private long explain(Write first) {

@@ -263,7 +263,7 @@ final class Participation implements Transport.Introductions {
     @Override
     public void hearNonces(Map<Long, Long> nonces) {
         boolean isNews = !nonces().keySet().containsAll(nonces.keySet());
-        if (hasBegun && isNews && !Transport.Introductions.conflict(nonces(), nonces)) {
+        if (hasBegun && isNews && !Transport.Introductions.conflict(participants.adoptIfNone(nonces), nonces)) {
             writer.accept(new LogWriter.Job.NoteParticipants(list -> list.addNonces(nonces)));
         }
     }

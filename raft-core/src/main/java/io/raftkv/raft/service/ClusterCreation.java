@@ -70,6 +70,7 @@ record ClusterCreation(
     }
 
     void init(ClientSessions state) {
+        MarkerFile.INCOMPLETE.requireAbsent(disk); // an empty cluster must not replace an interrupted restore
         create(() -> new Content(state, new LogPosition(1, 1), null));
     }
 

@@ -37,6 +37,9 @@ public final class Participants {
     private volatile Set<Long> ids;
     private volatile Map<Long, Long> nonces;
 
+    /** The first nonces that this server has heard. They stand in for the stored ones until those are written. */
+    private volatile Map<Long, Long> adopted = Map.of();
+
     private Participants(Disk disk, CheckedFile file, Identity identity, Set<Long> ids, Map<Long, Long> nonces) {
         this.disk = disk;
         this.file = file;
@@ -82,7 +85,18 @@ public final class Participants {
 
     /** The random numbers that initial members drew when they bootstrapped this cluster, by their ids, as far as they are known. */
     public Map<Long, Long> nonces() {
-        return nonces;
+        return nonces.isEmpty() ? adopted : nonces;
+    }
+
+    /**
+     * Returns the {@link #nonces}, which from now on are {@code heard} if there were none. So a new server that hears two
+     * bootstraps at once belongs to only one. Any thread may call it; {@link #addNonces} must follow to store them.
+     */
+    public synchronized Map<Long, Long> adoptIfNone(Map<Long, Long> heard) {
+        if (nonces().isEmpty()) {
+            adopted = Map.copyOf(noncesWith(heard));
+        }
+        return nonces();
     }
 
     /** Adds the nonces of members that have none yet; durable on return. */

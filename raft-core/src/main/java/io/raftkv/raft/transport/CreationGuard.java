@@ -148,8 +148,14 @@ public record CreationGuard(
                                 + names(peers.stream()
                                         .filter(peer -> peer.clusterId() == other)
                                         .toList())
-                                + ". Let this server join it as a new member, or stop them if that cluster is obsolete",
+                                + ". " + adviceOn(other),
                         other == clusterId ? OptionalLong.empty() : OptionalLong.of(other)));
+    }
+
+    private String adviceOn(long other) {
+        return source != null && other == source.clusterId()
+                ? "They come from another bootstrap; stop them if this server has the original data"
+                : "Let this server join it as a new member, or stop them if that cluster is obsolete";
     }
 
     private static String names(List<PeerState> peers) {

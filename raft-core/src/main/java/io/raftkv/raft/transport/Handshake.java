@@ -78,7 +78,7 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
     private static String otherCluster(String peer, long its, long ours) {
         return "peer " + peer + " belongs to cluster " + hex(its) + ", not " + hex(ours)
                 + "; check the address, and that both were started for one cluster (kv-server: --initial-cluster and"
-                + " --initial-cluster-token)";
+                + " --initial-cluster-token). After a restore or recovery, stop the members of the former cluster";
     }
 
     private static String otherGroup(String peer, long its, long ours) {

@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.raftkv.raft.transport.MalformedMessageException.Kind;
 import io.raftkv.raft.transport.proto.RaftProto;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
 
     /** Whether the next message is the first one of a peer that was new when it opened this stream. */
     private boolean isFirst;
+
+    /** The peer's nonces, until this server has some to compare them with. */
+    private Map<Long, Long> uncheckedNonces = Map.of();
 
     IncomingStream(ServerCall<byte[], RaftProto.Welcome> call, IncomingStreams owner) {
         this.call = call;
@@ -65,6 +69,11 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
             greet(message);
             return;
         }
+        if (!uncheckedNonces.isEmpty() && isFromOtherBootstrap()) {
+            // The peer connects again, and the handshake then tells both sides why it is refused.
+            end(Status.UNAVAILABLE.withDescription("the server has joined another bootstrap of the cluster"));
+            return;
+        }
         if (isFirst) {
             isFirst = false;
             rememberPeer(() -> pass(message));
@@ -75,6 +84,17 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
             untilRequest = REQUEST;
             call.request(REQUEST);
         }
+    }
+
+    /** A new server has no nonces, so its handshake admits the members of any bootstrap. It must follow only one. */
+    private boolean isFromOtherBootstrap() {
+        Map<Long, Long> theirs = uncheckedNonces;
+        owner.introductions().hearNonces(theirs);
+        Map<Long, Long> own = owner.introductions().nonces();
+        if (!own.isEmpty()) {
+            uncheckedNonces = Map.of();
+        }
+        return Transport.Introductions.conflict(own, theirs);
     }
 
     private void pass(byte[] message) {
@@ -154,7 +174,8 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         reachedAt = first.getHello().getReachedAt();
         lane = requireNonNull(Enumerations.decode(first.getHello().getLane()));
         meters = lanes.meters(lane);
-        owner.introductions().hearNonces(first.getHello().getNoncesMap());
+        uncheckedNonces = first.getHello().getNoncesMap();
+        owner.introductions().hearNonces(uncheckedNonces);
         call.sendHeaders(new Metadata());
         call.sendMessage(RaftProto.Welcome.newBuilder()
                 .setHasEmptyLog(owner.introductions().hasEmptyLog())

@@ -28,58 +28,29 @@ import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
 import io.raftkv.raft.transport.proto.RaftClientsGrpc;
 import java.io.DataInput;
 import java.io.DataOutput;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real servers and clients on loopback. */
-class RaftServerTest {
-    private static final long CLUSTER = 7;
+class RaftServerTest extends LoopbackServers {
     private static final int MIB = 1 << 20;
     private static final int SESSION_BYTES = 41;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ByteBuffer QUESTION = ByteBuffer.allocate(0);
-
-    private final Map<Long, String> addresses = new HashMap<>();
-    private final Map<Long, RaftServer> servers = new HashMap<>();
-    private final List<RaftClient> clients = new ArrayList<>();
-    private PeerSecurity security = new PeerSecurity.Plaintext();
-
-    @TempDir
-    Path directory;
-
-    @AfterEach
-    void stop() {
-        clients.forEach(RaftClient::close);
-        servers.values().forEach(RaftServer::close);
-    }
 
     @Test
     void clientThatKnowsOneServerCountsExactlyThroughTheLossOfIt() {
@@ -155,7 +126,7 @@ class RaftServerTest {
             }
         });
 
-        assertThat(refusal).succeedsWithin(PATIENCE).isInstanceOf(RaftException.Removed.class);
+        assertThat(refusal).succeedsWithin(TIMEOUT).isInstanceOf(RaftException.Removed.class);
     }
 
     @Test
@@ -238,7 +209,7 @@ class RaftServerTest {
                         .configureTransport(transport -> transport.withLimits(4 << 10, MIB))
                         .start(new Zeros()));
 
-        assertThat(servers.get(1L).propose(ByteBuffer.allocate(MIB))).succeedsWithin(PATIENCE);
+        assertThat(servers.get(1L).propose(ByteBuffer.allocate(MIB))).succeedsWithin(TIMEOUT);
     }
 
     @Test
@@ -249,7 +220,7 @@ class RaftServerTest {
                 1L,
                 builder(CLUSTER, 1)
                         .bootstrap(members)
-                        .configureNode(node -> node.withRequests(node.maxPendingRequests(), PATIENCE))
+                        .configureNode(node -> node.withRequests(node.maxPendingRequests(), TIMEOUT))
                         .start(zeros));
         var client = client(CLUSTER, 1);
         var buffer = ByteBuffer.allocate(3 * MIB); // so large that most commands wait for their turn
@@ -271,105 +242,8 @@ class RaftServerTest {
         assertThat(server.node()
                         .query(() -> 1)
                         .thenApply(first -> server.propose(bytes(2)).join()))
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(TIMEOUT)
                 .isEqualTo(bytes(2));
-    }
-
-    @Test
-    void recoveryKeepsTheStateAndRefusesTheOldClusterIdAndIsNotRepeated() {
-        startAlone();
-        var unused = servers.get(1L).propose(bytes(5)).join();
-        servers.get(1L).close();
-        Path survivor = directory.resolve("7-1");
-        assertThatThrownBy(() -> builder(CLUSTER, 2).recover(Sum::new, survivor))
-                .hasMessageContaining("another id");
-        assertThatThrownBy(() -> builder(8, 2).recover(Sum::new, directory.resolve("typo")))
-                .hasMessageContaining("typo is not the data directory");
-
-        for (long expected = 6; expected <= 7; expected++) {
-            try (var server = builder(8, 2).recover(Sum::new, survivor)) {
-                assertThat(server.propose(bytes(1)).join()).isEqualTo(bytes(expected));
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"bootstrap", "recover"})
-    @Tag("slow")
-    void firstServerThatLosesItsDiskDoesNotContinueAsASecondCluster(String call) throws IOException {
-        startAlone();
-        var unused = servers.get(1L).propose(bytes(5)).join();
-        servers.get(1L).close();
-        Function<RaftServer.Builder, RaftServer> create = first -> call.equals("recover")
-                ? first.recover(Sum::new, directory.resolve("7-1"))
-                : first.bootstrap(address(1)).start(new Sum());
-        servers.put(1L, create.apply(builder(8, 1)));
-        var second = builder(8, 2).join(address(1));
-        servers.put(2L, second.start(new Sum()));
-        var third = builder(8, 3).join(address(1));
-        servers.put(3L, third.start(new Sum()));
-        await().until(() -> servers.values().stream()
-                .map(server -> server.node().status().configuration())
-                .allMatch(members -> members.voters().size() == 3 && !members.isJoint()));
-        servers.get(1L).close();
-        Files.move(directory.resolve("8-1"), directory.resolve("lost"));
-
-        assertThatThrownBy(() -> builder(8, 1).join(address(2)).init(new Sum()))
-                .hasMessageContainingAll("cluster 8 exists", address(2));
-
-        servers.get(2L).close();
-        servers.get(3L).close();
-        servers.put(1L, create.apply(builder(8, 1))); // nobody can tell it
-        servers.put(2L, second.start(new Sum()));
-        var failure = servers.get(1L).node().failure().toCompletableFuture();
-        await("a peer without a majority stops nobody")
-                .during(Duration.ofSeconds(1))
-                .until(() -> !failure.isDone());
-        servers.put(3L, third.start(new Sum()));
-        await().until(failure::isDone);
-        assertThatThrownBy(servers.get(1L).node().read()::join).hasMessageContaining("another bootstrap or recovery");
-        assertThat(servers.get(2L).node().failure().toCompletableFuture()).isNotDone();
-        assertThatThrownBy(() -> create.apply(builder(8, 1))).hasMessageContaining("delete the file DUPLICATE");
-    }
-
-    @Test
-    void backupOfARunningServerBecomesANewClusterOnce() throws IOException {
-        security = TestAuthority.create(directory, "authority").issue("all", "ip:127.0.0.1");
-        var first = builder(CLUSTER, 1).join(address(1));
-        assertThatThrownBy(() -> first.start(new Sum())).hasMessageContaining("call init first");
-        first.init(new Sum());
-        servers.put(1L, first.start(new Sum()));
-        var unused = servers.get(1L).propose(bytes(5)).join();
-        Path backup = directory.resolve("backup");
-        servers.get(1L).backup(backup).join();
-        byte[] saved = Files.readAllBytes(backup);
-        Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(saved, saved.length - 1));
-        var restored = builder(8, 2).join(address(1), address(2));
-
-        assertThatThrownBy(() -> restored.initFromBackup(new Sum(), cut)).hasMessageContaining("is damaged");
-        assertThatThrownBy(() -> builder(CLUSTER, 2).initFromBackup(new Sum(), backup))
-                .hasMessageContaining("another id");
-        assertThatThrownBy(() -> restored.initFromBackup(new Sum(), backup))
-                .hasMessageContainingAll(address(1), "abandonCluster(0x7L)");
-        restored.abandonCluster(CLUSTER).initFromBackup(new Sum(), backup);
-        assertThatThrownBy(() -> restored.initFromBackup(new Sum(), backup)).hasMessageContaining("created only once");
-
-        servers.put(2L, restored.start(new Sum()));
-        assertThat(servers.get(2L).propose(bytes(1)).join()).isEqualTo(bytes(6));
-    }
-
-    @Test
-    void reportOfARecoverySaysThatItsSourceWasALearner() {
-        startAlone();
-        var unused = client(CLUSTER, 1)
-                .changeMembers(MembershipChange.of(new Step.AddLearner(2, address(2))))
-                .join();
-        servers.put(2L, builder(CLUSTER, 2).join(address(1)).start(new Sum()));
-        var unusedSum = servers.get(2L).propose(bytes(5)).join();
-        servers.values().forEach(RaftServer::close);
-
-        assertThat(builder(8, 2).initFromSurvivors(Sum::new, directory.resolve("7-2")))
-                .anyMatch(line -> line.contains("was a learner"));
     }
 
     @Test
@@ -548,42 +422,5 @@ class RaftServerTest {
             }
         }
         assertThat(client(CLUSTER, 1).query(QUESTION).join()).isEqualTo(bytes(0));
-    }
-
-    private void startAlone() {
-        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Sum()));
-    }
-
-    private void startThree() {
-        for (long id = 1; id <= 3; id++) {
-            servers.put(
-                    id,
-                    builder(CLUSTER, id)
-                            .bootstrap(address(1), address(2), address(3))
-                            .start(new Sum()));
-        }
-    }
-
-    private RaftServer.Builder builder(long cluster, long id) {
-        return RaftServer.builder(cluster, id, address(id), directory.resolve(cluster + "-" + id))
-                .configureRaft(raft -> raft.withTimers(Duration.ofMillis(500), Duration.ofMillis(50)))
-                .configureTransport(network -> network.withBackoff(network.minBackoff(), Duration.ofMillis(200)))
-                .security(security)
-                .serveClients();
-    }
-
-    private RaftClient client(long cluster, long server) {
-        clients.add(new RaftClient(cluster, List.of(address(server)), security, PATIENCE, PATIENCE));
-        return clients.getLast();
-    }
-
-    private String address(long id) {
-        return addresses.computeIfAbsent(id, unused -> {
-            try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + socket.getLocalPort();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.raft.core.Message;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -50,6 +51,24 @@ class IntroductionsTest {
         await().untilAsserted(() -> assertThat(first.unreachable).containsExactlyInAnyOrder(2L, 3L));
     }
 
+    @Test
+    void newServerThatJoinsOneBootstrapReceivesNothingMoreOnTheOpenStreamOfAnother() {
+        var joining = new Acquaintances();
+        var other = new Acquaintances();
+        other.nonces = Map.of(3L, 30L);
+        var received = new ConcurrentLinkedQueue<Message>();
+        one.start(TestServers.receiver(received::add, part -> {}), joining);
+        start(two, other);
+        await().until(() -> other.accepted.size() >= Lane.values().length);
+        other.unreachable.clear();
+
+        joining.nonces = Map.of(3L, 31L);
+        two.send(TestServers.heartbeat(2, 1, 1));
+
+        await().until(() -> !received.isEmpty() || other.unreachable.contains(1L));
+        assertThat(received).isEmpty();
+    }
+
     private static void start(GrpcTransport transport, Transport.Introductions introductions) {
         transport.start(TestServers.receiver(message -> {}, part -> {}), introductions);
     }
@@ -59,6 +78,12 @@ class IntroductionsTest {
         private final Queue<Long> accepted = new ConcurrentLinkedQueue<>();
         private final Set<Long> unreachable = ConcurrentHashMap.newKeySet();
         private volatile boolean isNew;
+        private volatile Map<Long, Long> nonces = Map.of();
+
+        @Override
+        public Map<Long, Long> nonces() {
+            return nonces;
+        }
 
         @Override
         public boolean isNew() {

@@ -35,7 +35,7 @@ class RefusedPeersTest {
         await().until(() -> one.refusedStreams("other_cluster") > 3 && two.refusedStreams("other_cluster") > 3);
 
         var hint = "; check the address, and that both were started for one cluster (kv-server: --initial-cluster and"
-                + " --initial-cluster-token)";
+                + " --initial-cluster-token). After a restore or recovery, stop the members of the former cluster";
         assertThat(log.lines("refused a connection")).hasSize(2);
         assertThat(log.lines("refused a connection: peer 127.0.0.1:"))
                 .anyMatch(line -> line.endsWith("belongs to cluster 7c1f, not 88ab" + hint))

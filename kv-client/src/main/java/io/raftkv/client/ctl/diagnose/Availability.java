@@ -300,7 +300,10 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                 report(
                         Problem.PEER_REFUSED,
                         facts.name(server) + " refuses connections of a server that " + reason,
-                        "look for 'refused a connection' in its log, which names the server");
+                        "look for 'refused a connection' in its log, which names the server"
+                                + (refused.label("reason").equals("other_cluster")
+                                        ? ". If that is a member from before a restore or recovery, stop it, and move its data away"
+                                        : ""));
             }
         }
     }
