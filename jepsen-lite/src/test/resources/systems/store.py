@@ -29,6 +29,8 @@ def perform(steps: list[list]) -> dict:
     written = [[key, value] for kind, key, value in steps if kind == "append"]
     if (written and name != "n1") or (bug == "stuck-replica" and is_restarted):
         return {"type": "fail", "error": "refused"}
+    if bug == "only-blind-writes-after-restart" and is_restarted and 0 < len(written) < len(steps):
+        return {"type": "fail", "error": "refused"}
     if written and bug == "crashes-once" and not os.path.exists("crashed"):
         os.mkdir("crashed")
         print("panic", flush=True)

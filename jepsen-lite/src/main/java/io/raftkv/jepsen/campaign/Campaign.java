@@ -54,6 +54,7 @@ public final class Campaign {
     private final LongSupplier clock;
     private final long begun;
     private boolean isSearch;
+    private long lastSeed;
     private @Nullable RealRuns realRuns;
     private volatile @Nullable Failure violation;
     private @Nullable FinishedRun last;
@@ -104,6 +105,7 @@ public final class Campaign {
     /** Runs a number of tests one after the other, until one is not good. */
     public Conclusion runEach(Worlds worlds, LongFunction<Plan> plans, int runs)
             throws IOException, InterruptedException {
+        lastSeed = options.firstSeed() + runs - 1;
         return run(
                 worlds,
                 plans,
@@ -174,13 +176,9 @@ public final class Campaign {
     /** Runs and records a test. In a search, a violation that the machine may have caused needs a second run. */
     private TestResult perform(Worlds worlds, Plan plan) {
         FinishedRun run = runOnce(worlds, plan);
-        boolean hasFailed =
-                run.result().isViolated() || (!run.isSimulated() && !run.hasRecovered() && (run.isReal() || !isOver()));
-        if (isSearch && hasFailed) {
+        if (isSearch && (run.result().isViolated() || hasHung(run))) {
             run = confirmed(worlds, run);
-        } else if (isSearch
-                && run.isReal()
-                && !(run.result().isGood() && run.warnings().isEmpty())) {
+        } else if (isKeptAsWarning(run)) {
             report.keepWarning(run).ifPresent(this::note);
         }
         record(worlds, run);
@@ -192,6 +190,21 @@ public final class Campaign {
             throw new HarnessException(run.doubts().getFirst().verdict().explanation());
         }
         return run.result();
+    }
+
+    /** A run of programs that is given up at the end of the search has not recovered either, but is no hang. */
+    private boolean hasHung(FinishedRun run) {
+        return !run.isSimulated() && (run.hasStuckServer() || (!run.hasRecovered() && (run.isReal() || !isOver())));
+    }
+
+    /** Outside a search, the last run gets the main report anyway. */
+    private boolean isKeptAsWarning(FinishedRun run) {
+        if (!run.result().isGood()) {
+            return isSearch && run.isReal();
+        }
+        return !run.warnings().isEmpty()
+                && (isSearch || run.result().spec().seed() != lastSeed)
+                && (run.isReal() || (!run.isSimulated() && !tally.hasManyWarnings()));
     }
 
     private FinishedRun confirmed(Worlds worlds, FinishedRun first) {

@@ -55,6 +55,9 @@ public final class Coverage {
 
     private final Set<Item> done = new HashSet<>();
 
+    /** The checks that only some runs have, so that a miss is not followed by many more attempts. */
+    private final Set<String> rareChecks = new HashSet<>();
+
     /** The items that have missed too often for chance. */
     private final Set<Item> failing = new HashSet<>();
 
@@ -82,6 +85,7 @@ public final class Coverage {
 
     /** Adds checks that only some runs have, by the names of their findings. */
     public synchronized Coverage checks(List<String> names) {
+        rareChecks.addAll(names);
         names.forEach(name -> owed.put(new Item(Kind.CHECKS, name), 0));
         return this;
     }
@@ -92,12 +96,16 @@ public final class Coverage {
         int misses = run.isReal() ? UNDECIDED_RUNS : RANDOM_MISSES;
         Nemeses.names(spec.nemesis()).stream()
                 .filter(faults::contains)
-                .forEach(name -> attempt(
-                        Kind.FAULTS, name, wasChecked && run.world().hasStruck(name), retries ? 1 : RANDOM_MISSES));
+                .forEach(name ->
+                        attempt(Kind.FAULTS, name, wasChecked && run.tookEffect(name), retries ? 1 : RANDOM_MISSES));
         attempt(Kind.WORKLOADS, spec.workload(), wasChecked, misses);
         for (Finding finding : run.result().findings()) {
-            if (!finding.check().equals("test")) {
-                attempt(Kind.CHECKS, finding.check(), finding.verdict() instanceof Verdict.Valid, misses);
+            if (!finding.check().equals(FinishedRun.TEST)) {
+                attempt(
+                        Kind.CHECKS,
+                        finding.check(),
+                        finding.verdict() instanceof Verdict.Valid,
+                        !run.isReal() && rareChecks.contains(finding.check()) ? 1 : misses);
             }
         }
         if (run.isReal() && owed.containsKey(new Item(Kind.CHECKS, REAL_PROCESSES))) {
@@ -133,6 +141,13 @@ public final class Coverage {
     public Optional<String> faultToRetry() {
         return faultsWith(attempts -> retries && attempts > 0 && attempts < MAX_ATTEMPTS).stream()
                 .findFirst();
+    }
+
+    /** Whether some fault or workload is still owed, and has attempts left. */
+    synchronized boolean hasAttemptsLeft() {
+        return faultToRetry().isPresent()
+                || !untriedFaults().isEmpty()
+                || owed.keySet().stream().anyMatch(item -> item.kind() == Kind.WORKLOADS && !failing.contains(item));
     }
 
     private synchronized List<String> faultsWith(IntPredicate attempts) {

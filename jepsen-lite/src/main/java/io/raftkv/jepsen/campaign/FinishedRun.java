@@ -2,6 +2,7 @@ package io.raftkv.jepsen.campaign;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
@@ -9,10 +10,19 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A run with its world, which still has its logs, and with the real time that it took. */
 record FinishedRun(World world, TestResult result, double seconds) {
+
+    /** The check that something was tested, and the one that the servers serve again after the faults. */
+    static final String TEST = "test";
+
+    private static final String RECOVERY = "recovery";
+
+    /** These checks cannot decide if some server has stopped answering. */
+    private static final Set<String> OF_LIVENESS = Set.of(RECOVERY, "same state", "answers");
 
     static FinishedRun of(World world) {
         long begun = System.nanoTime();
@@ -47,16 +57,29 @@ record FinishedRun(World world, TestResult result, double seconds) {
                 .orElse("");
     }
 
-    /** Whether its checks have passed with something to check. Another fault or operation may still have had no effect. */
+    /** Whether its checks have passed with something to check. Some of its faults may still have had no effect. */
     boolean wasChecked() {
         return hasRecovered()
                 && result.count(EventType.OK) > 0
-                && doubts().stream().allMatch(finding -> finding.check().equals("test"));
+                && doubts().stream().allMatch(finding -> finding.check().equals(TEST))
+                && (result.isGood()
+                        || result.spec().program() == null
+                        || NodeWorkloads.everyKindServed(result.history()) instanceof Verdict.Valid);
+    }
+
+    /** Whether a fault has had a measured effect, and has lasted for some time. */
+    boolean tookEffect(String fault) {
+        return world.hasStruck(fault)
+                && !result.schedule().nemesesWithoutTime(result.spec().time()).contains(fault);
+    }
+
+    boolean hasStuckServer() {
+        return doubts().stream().anyMatch(finding -> OF_LIVENESS.contains(finding.check()));
     }
 
     boolean hasRecovered() {
         return result.findings().stream()
-                .anyMatch(finding -> finding.check().equals("recovery") && finding.verdict() instanceof Verdict.Valid);
+                .anyMatch(finding -> finding.check().equals(RECOVERY) && finding.verdict() instanceof Verdict.Valid);
     }
 
     /** What is strange about the run, but does not change its verdict. */

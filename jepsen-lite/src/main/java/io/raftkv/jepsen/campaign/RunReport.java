@@ -56,7 +56,7 @@ public record RunReport(
     /** For the crashes and hangs of a search that are no proven violation. */
     public static final String UNCONFIRMED = "unconfirmed";
 
-    /** For its other runs of real servers that have a warning or no verdict. */
+    /** For other runs that have a warning or no verdict. */
     public static final String WARNINGS = "warnings";
 
     /** For the output of a run that could not be finished, and so has no report. */

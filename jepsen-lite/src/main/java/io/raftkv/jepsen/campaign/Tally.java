@@ -45,6 +45,11 @@ final class Tally {
         return incidents.size() >= MAX_INCIDENTS;
     }
 
+    /** A search of programs has thousands of runs, so it keeps only the first ones with a warning. */
+    synchronized boolean hasManyWarnings() {
+        return warned >= MAX_INCIDENTS;
+    }
+
     synchronized int good() {
         return good;
     }
@@ -56,10 +61,7 @@ final class Tally {
 
     /** Whether more runs can bring the plan nearer to its end. They cannot if none of the first ones could be checked. */
     synchronized boolean canProgress() {
-        return (runs < Coverage.MAX_ATTEMPTS && good == 0)
-                || (checked > 0
-                        && (coverage.faultToRetry().isPresent()
-                                || !coverage.untriedFaults().isEmpty()));
+        return (runs < Coverage.MAX_ATTEMPTS && good == 0) || (checked > 0 && coverage.hasAttemptsLeft());
     }
 
     synchronized String counts() {
@@ -77,12 +79,12 @@ final class Tally {
         String untried = coverage.untried();
         boolean isGood = good > 0 && incidents.isEmpty() && failed.isEmpty() && (untried.isEmpty() || !requiresPlan);
         String text = String.format(Locale.ROOT, "no violation in %.1f s; %s", seconds, counts())
-                + (warned == 0 ? "" : "; " + warned + " with warnings")
-                + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
-                + (untried.isEmpty() ? "" : "; left untried: " + untried)
                 + (incidents.isEmpty()
                         ? ""
                         : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())
+                + (warned == 0 ? "" : "; " + warned + " with warnings")
+                + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
+                + (untried.isEmpty() ? "" : "; left untried: " + untried)
                 + (good == 0 && incidents.isEmpty() ? "; " + lastDoubt : "");
         return isGood
                 ? new Verdict.Valid(text + (untried.isEmpty() ? "; the plan is complete" : ""))

@@ -66,6 +66,8 @@ final class RunCommand extends Subcommand {
     /** The usual time to start the servers of a system, and to read everything back. */
     private static final Duration OVERHEAD_OF_RUN = Duration.ofSeconds(5);
 
+    private static final Duration USUAL_PROCESS_RUN = Duration.ofSeconds(30);
+
     /** With one of these flags and without --within, there is one test, which they describe. */
     private static final List<String> OF_ONE_TEST = List.of(
             "--world",
@@ -106,7 +108,7 @@ final class RunCommand extends Subcommand {
             paramLabel = "TIME",
             description =
                     "search: run another random test for each seed, on all cores, until a violation is found or this"
-                            + " time has passed. --world, --workload and --nemesis narrow it down, and --seed is the first"
+                            + " time has passed; real servers then retry the faults that have missed. --world, --workload and --nemesis narrow it down, and --seed is the first"
                             + " one; other descriptions of a test are refused, except with --node (default without any"
                             + " other flag: 10m)")
     private @Nullable Duration within;
@@ -134,7 +136,8 @@ final class RunCommand extends Subcommand {
 
     @Option(
             names = "--require-plan",
-            description = "the verdict is unknown if --within ends a search before it has tried everything")
+            description =
+                    "the verdict is unknown if a search ends before it has tried everything. With --world process and without --within, search until it has")
     private boolean requiresPlan;
 
     @Option(
@@ -204,7 +207,8 @@ final class RunCommand extends Subcommand {
                 throw badUsage("--checks " + name + ": not with --world " + world);
             }
         }
-        boolean isSearch = within != null || OF_ONE_TEST.stream().noneMatch(this::isGiven);
+        boolean isSearch =
+                within != null || requiresPlan || OF_ONE_TEST.stream().noneMatch(this::isGiven);
         try (var temp = isSearch || shrinks ? TempDirectory.open() : null) {
             // With several runs, a later one must not replace the logs in the report.
             serverLogs = temp != null
@@ -212,7 +216,7 @@ final class RunCommand extends Subcommand {
                     : report == null ? null : report.resolve(RunReport.LOGS);
             ProcessOptions options = validated(() -> processFlags.options(serverLogs));
             return isSearch
-                    ? search(within == null ? USUAL_SEARCH : within, options)
+                    ? search(options)
                     : runEach(
                             options.program().name(),
                             flags.first(null, processFlags.howManyRun()),
@@ -238,7 +242,7 @@ final class RunCommand extends Subcommand {
         return new Campaign.Options(firstSeed, time, shrinksFailure && !skipsShrinking, requiresPlan);
     }
 
-    private Campaign searchOf(String title, long firstSeed, Duration time, Coverage plan) {
+    private Campaign searchOf(String title, long firstSeed, @Nullable Duration time, Coverage plan) {
         return new Campaign(title, options(firstSeed, time, true), plan, reportOfRun(processFlags.text()));
     }
 
@@ -352,11 +356,11 @@ final class RunCommand extends Subcommand {
         return command().getParseResult().hasMatchedOption(flag);
     }
 
-    private Conclusion search(Duration time, ProcessOptions options) throws IOException, InterruptedException {
+    private Conclusion search(ProcessOptions options) throws IOException, InterruptedException {
         for (String flag : OF_ONE_TEST) {
             if (isGiven(flag) && !NARROWING.contains(flag)) {
-                throw badUsage(
-                        flag + " describes one test, but --within chooses another one for each seed; omit one of them");
+                throw badUsage(flag + " describes one test, but " + (within == null ? "--require-plan" : "--within")
+                        + " chooses another one for each seed; omit one of them");
             }
         }
         if (processFlags.howManyRun() > 0) {
@@ -371,13 +375,16 @@ final class RunCommand extends Subcommand {
             }
             var real = ProcessDraw.of(options, workload, flags.nemesis());
             Coverage plan = Coverage.ofRetried(real.kinds()).workloads(real.workloads());
-            return searchOf(title, flags.seed(), time, plan)
-                    .search(
-                            quiet(processes(options)),
-                            seed -> plan.faultToRetry()
-                                    .map(fault -> real.retry(fault, seed))
-                                    .orElseGet(() -> real.test(seed)),
-                            1);
+            Campaign campaign = searchOf(title, flags.seed(), within, plan);
+            campaign.announce("plan: " + String.join(", ", real.workloads()) + " under "
+                    + String.join(", ", real.faults()) + "; that takes about "
+                    + USUAL_PROCESS_RUN.multipliedBy(real.runsForAll()).toSeconds() + " s");
+            return campaign.search(
+                    quiet(processes(options)),
+                    seed -> plan.faultToRetry()
+                            .map(fault -> real.retry(fault, seed))
+                            .orElseGet(() -> real.preferring(plan.untriedFaults(), seed)),
+                    1);
         }
         Coverage plan = Coverage.ofRandom(draw.kinds())
                 .workloads(draw.workloads())
@@ -385,7 +392,7 @@ final class RunCommand extends Subcommand {
                         .filter(SelfTest::isPeriodic)
                         .map(SelfTest::check)
                         .toList());
-        Campaign campaign = searchOf(title, flags.seed(), time, plan);
+        Campaign campaign = searchOf(title, flags.seed(), within == null ? USUAL_SEARCH : within, plan);
         // The faults or the workload that the user has chosen may be impossible with processes.
         if (!isGiven("--world")
                 && !isGiven("--nemesis")

@@ -63,16 +63,15 @@ record NodeRecovery(
             // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
-            var data = ReadBack.of(
-                    workload,
-                    checked.get(),
-                    history.get(),
-                    answered.stream().map(Node::name).toList());
-            if (serves && (isLast || !data.mayHeal())) {
-                return new Reads(
-                        new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end"),
-                        data,
-                        answered);
+            List<String> names = answered.stream().map(Node::name).toList();
+            var data = ReadBack.of(workload, checked.get(), history.get(), names);
+            List<String> absent =
+                    data.isGood() ? ReadBack.absentServers(history.get().events(), names) : List.of();
+            if (serves && (isLast || (!data.mayHeal() && absent.isEmpty()))) {
+                Verdict verdict = absent.isEmpty()
+                        ? new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end")
+                        : ReadBack.stayedAway(absent, allowed);
+                return new Reads(verdict, data, answered);
             }
             if (isLast) {
                 var silence = new Verdict.Invalid(nodes.stream()

@@ -3,12 +3,17 @@ package io.raftkv.jepsen.node;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What the final reads have shown so far.
@@ -18,6 +23,42 @@ import java.util.Optional;
  */
 @Internal
 public record ReadBack(NodeWorkload workload, Verdict model, Optional<Verdict> durability) {
+
+    /** Servers serve side by side if successive answers come from different ones so often, and in one of so many cases. */
+    private static final int MIN_SWITCHES = 3;
+
+    private static final int ANSWERS_PER_SWITCH = 10;
+
+    /**
+     * The servers that have served earlier, but have not answered the final reads. There are none in a system that serves only at its
+     * leader: one whose servers have answered side by side neither before the first fault nor now.
+     */
+    public static List<String> absentServers(List<Event> events, Collection<String> answering) {
+        List<String> early = serversOfSuccesses(events.stream().takeWhile(event -> !event.isNemesis()));
+        long switches = IntStream.range(1, early.size())
+                .filter(i -> !early.get(i).equals(early.get(i - 1)))
+                .count();
+        if (answering.size() < 2 && switches < Math.max(MIN_SWITCHES, early.size() / ANSWERS_PER_SWITCH)) {
+            return List.of();
+        }
+        return serversOfSuccesses(events.stream()).stream()
+                .distinct()
+                .filter(server -> !answering.contains(server))
+                .sorted()
+                .toList();
+    }
+
+    private static List<String> serversOfSuccesses(Stream<Event> events) {
+        return events.filter(event -> event.type() == EventType.OK)
+                .flatMap(event -> Stream.ofNullable(event.node()))
+                .toList();
+    }
+
+    /** The verdict on servers that stay away. That is no violation, because some systems need an operator to take them back. */
+    public static Verdict stayedAway(List<String> absent, Duration limit) {
+        return new Verdict.Unknown(String.join(", ", absent)
+                + " served earlier, but did not answer the final reads within " + limit.toSeconds() + " s");
+    }
 
     /** Judges a history in which these servers have answered all final reads. */
     public static ReadBack of(NodeWorkload workload, Verdict model, History history, Collection<String> servers) {

@@ -57,6 +57,14 @@ public final class RequestKinds {
                 .toList();
     }
 
+    /** The kinds with a success. */
+    public List<String> served() {
+        return byKind.entrySet().stream()
+                .filter(kind -> kind.getValue().successes > 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /** Whether some kind has failed too often for chance. */
     boolean isAnyRefused() {
         return byKind.values().stream().anyMatch(this::isRefused);

@@ -150,6 +150,20 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
         return new ProcessDraw(fitting, List.of(fault)).test(seed).nodes(5).time(Duration.ofSeconds(25));
     }
 
+    /** The test of a seed, but with faults from {@code owed} if any of them fits its workload. */
+    public TestSpec preferring(List<String> owed, long seed) {
+        TestSpec drawn = test(seed);
+        var fitting = faults.stream()
+                .filter(fault -> owed.contains(fault) && fits(drawn.workload(), fault))
+                .toList();
+        return fitting.isEmpty() ? drawn : new ProcessDraw(workloads, fitting).test(seed);
+    }
+
+    /** About how many runs try all workloads and faults, at two faults a run. */
+    public int runsForAll() {
+        return Math.max(workloads.size(), Math.ceilDiv(faults.size(), 2));
+    }
+
     /** The kinds of faults that some test can have. */
     public List<String> kinds() {
         return faults.stream()

@@ -1,16 +1,12 @@
 package io.raftkv.jepsen.system;
 
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.history.EventType;
-import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.node.NodeRequest;
 import io.raftkv.jepsen.node.NodeRequest.Reply;
 import io.raftkv.jepsen.process.HarnessException;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,20 +50,6 @@ final class ServerAnswers {
      */
     Optional<Verdict> verdict(Set<String> answeredFinalReads) {
         return untested().or(() -> warning(answeredFinalReads));
-    }
-
-    /** The servers that answered side by side before the first fault; none if only one served at a time, as a leader does. */
-    static Set<String> servingTogether(History history) {
-        var times = new TreeMap<String, LongSummaryStatistics>();
-        history.events().stream()
-                .takeWhile(event -> !event.isNemesis())
-                .filter(event -> event.type() == EventType.OK)
-                .forEach(event -> times.computeIfAbsent(
-                                String.valueOf(event.node()), none -> new LongSummaryStatistics())
-                        .accept(event.timeNanos()));
-        boolean overlap = times.values().stream()
-                .allMatch(one -> times.values().stream().allMatch(other -> one.getMin() <= other.getMax()));
-        return times.size() > 1 && overlap ? times.keySet() : Set.of();
     }
 
     private Optional<Verdict> untested() {

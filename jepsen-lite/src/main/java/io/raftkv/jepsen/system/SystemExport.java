@@ -20,9 +20,12 @@ import java.util.stream.Stream;
 final class SystemExport {
 
     private static final long MAX_BYTES = 1 << 20;
+    private static final Pattern PYTHON_IMPORT = Pattern.compile("(?m)^ *(?:from|import) (\\w+)");
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_./+-]+");
+    private static final Pattern SCRIPT_OR_SETTINGS = Pattern.compile(".+\\.(sh|py|js|mjs|rb|pl|lua|sql|conf|cfg|cnf)");
 
     private final Path home;
+    private final Set<Path> mentioned = new LinkedHashSet<>();
     private final Set<Path> copied = new LinkedHashSet<>();
     private final Set<String> omitted = new TreeSet<>();
 
@@ -31,7 +34,7 @@ final class SystemExport {
     }
 
     /**
-     * Copies the description, the files that its commands name, and the scripts and modules that these use from their own directories.
+     * Copies the description, the files that its commands name, and the scripts, modules and settings that these use.
      * All keep their relative paths. Large files and private keys are only listed, in {@code not-copied.txt}.
      *
      * @return the path of the description within {@code target}
@@ -43,6 +46,9 @@ final class SystemExport {
         for (String word : wordsOf(system)) {
             export.addNamed(word);
         }
+        export.mentioned.removeAll(export.copied);
+        export.mentioned.forEach(
+                file -> export.omitted.add(export.home.relativize(file) + ": only mentioned in another file"));
         Path root = export.commonDirectory();
         for (Path file : export.copied) {
             Path copy = target.resolve(root.relativize(file));
@@ -106,15 +112,43 @@ final class SystemExport {
         }
         copied.add(file);
         String extension = file.getFileName().toString().replaceFirst("^[^.]*", "");
-        for (String word : partsOf(text)
-                .map(part -> part.replaceFirst(".*/", ""))
-                .distinct()
-                .toList()) {
-            if (word.matches(".+\\.(sh|py|js|mjs|rb|pl|lua|sql)")) {
-                add(file.resolveSibling(word));
-            } else if (!extension.isEmpty()) {
-                add(file.resolveSibling(word + extension));
+        for (String word : partsOf(text).distinct().toList()) {
+            // A path in a script may follow a variable, and be relative to the script or to the working directory.
+            for (String tail : List.of(word, word.replaceFirst("^[^/]*/+", ""), word.replaceFirst(".*/", ""))) {
+                if (!tail.startsWith("/")) {
+                    addMentioned(file.resolveSibling(tail).normalize());
+                    addMentioned(home.resolve(tail).normalize());
+                }
             }
+            if (!extension.isEmpty()) {
+                add(file.resolveSibling(word.replaceFirst(".*/", "") + extension));
+            }
+        }
+        for (var found : PYTHON_IMPORT
+                .matcher(extension.equals(".py") ? text : "")
+                .results()
+                .toList()) {
+            addPackage(file.resolveSibling(found.group(1)));
+        }
+    }
+
+    private void addPackage(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            try (var files = Files.walk(directory)) {
+                for (Path module :
+                        files.filter(each -> each.toString().endsWith(".py")).toList()) {
+                    add(module);
+                }
+            }
+        }
+    }
+
+    /** Other files may be data or secrets, so the user must decide whether to send them. */
+    private void addMentioned(Path file) throws IOException {
+        if (SCRIPT_OR_SETTINGS.matcher(file.toString()).matches()) {
+            add(file);
+        } else if (Files.isRegularFile(file)) {
+            mentioned.add(file);
         }
     }
 

@@ -20,6 +20,7 @@ import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -94,22 +95,28 @@ final class SystemRecovery {
 
     /** Repeats the final reads while a replica may still catch up. The checkers judge the last answers. */
     private Verdict converge(List<Finding> findings) {
-        Set<String> expected = ServerAnswers.servingTogether(history());
+        var laterRounds = new ArrayList<String>();
         long begun = run.timer().now();
         for (int round = 0; ; round++) {
             String silence = workload.converges() ? confirm() : "";
             var data = ReadBack.of(workload, check(), history(), answering);
-            List<String> absent = expected.stream()
-                    .filter(server -> !answering.contains(server))
-                    .toList();
+            List<String> absent = ReadBack.absentServers(history().events(), answering);
             boolean awaitsServer = data.isGood() && !absent.isEmpty();
-            Duration limit = awaitsServer ? toServe : toConverge;
+            Duration limit = absent.isEmpty() ? toConverge : toServe;
             Duration waited = Duration.ofNanos(run.timer().now() - begun);
             if (waited.compareTo(limit) >= 0 || (silence.isEmpty() && !awaitsServer && !data.mayHeal())) {
-                data.finding(toConverge).ifPresent(findings::add);
-                withLimit = verdict -> data.withLimit(verdict, toConverge);
+                if (!workload.converges() && !laterRounds.isEmpty() && !laterRounds.contains("")) {
+                    // One answer of a replica that lagged does not prove a loss.
+                    return new Verdict.Invalid("the final reads were answered once, but then " + laterRounds.getLast());
+                }
+                data.finding(limit).ifPresent(findings::add);
+                withLimit = verdict -> data.withLimit(verdict, limit);
                 if (data.isGood() && !workload.converges()) {
                     demonstrateUnluckyKinds();
+                    String broken = awaitsServer ? "" : awaitFormerService();
+                    if (!broken.isEmpty()) {
+                        return new Verdict.Unknown(broken + " within " + toServe.toSeconds() + " s after the faults");
+                    }
                 }
                 return recovered(silence, awaitsServer ? absent : List.of());
             }
@@ -119,20 +126,17 @@ final class SystemRecovery {
             }
             Poll.pause(
                     Collections.min(List.of(SHORTEST_PAUSE.plus(waited.dividedBy(PAUSE_SHARE)), limit.minus(waited))));
-            var unused = readFinally();
+            laterRounds.add(readFinally());
         }
     }
 
-    /** A server that stays away is no violation, because some systems need an operator to take it back. */
     private Verdict recovered(String silence, List<String> absent) {
         if (!silence.isEmpty()) {
             return new Verdict.Invalid("the final reads were right once, but " + silence);
         }
         return absent.isEmpty()
                 ? new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded")
-                : new Verdict.Unknown(String.join(", ", absent)
-                        + " served before the faults, but did not answer the final reads within " + toServe.toSeconds()
-                        + " s");
+                : ReadBack.stayedAway(absent, toServe);
     }
 
     /** Asks again while the answers are right. Returns the reason if it asked and no round was answered, else "". */
@@ -206,6 +210,38 @@ final class SystemRecovery {
                 var unused = answersAll(i % readers.size(), workload.demonstration(kind, clients.lastTurns()));
             }
         }
+    }
+
+    /** Waits until each kind of request, and each server that took writes beside others, works again. Returns what does not. */
+    private String awaitFormerService() {
+        var kinds = new ArrayList<>(kinds().served());
+        var writes = history().events().stream()
+                .filter(event -> event.isNemesis() || NodeRequest.writes(event.function(), event.value()))
+                .toList();
+        var writers = new ArrayList<>(ReadBack.absentServers(writes, List.of()));
+        List<Integer> answeringFirst = IntStream.range(0, readers.size())
+                .boxed()
+                .sorted(Comparator.comparing(i -> !answering.contains(nameOf(i))))
+                .toList();
+        return Poll.untilPasses(
+                toServe,
+                () -> {
+                    kinds.removeIf(kind -> answeringFirst.stream()
+                            .anyMatch(i -> answersAll(i, workload.demonstration(kind, clients.lastTurns()))));
+                    for (int i : answeringFirst) {
+                        if (writers.contains(nameOf(i))
+                                && answersAll(i, List.of(workload.anyWrite(clients.lastTurns())))) {
+                            writers.remove(nameOf(i));
+                        }
+                    }
+                    if (!kinds.isEmpty()) {
+                        return "requests of the type " + kinds.getFirst() + " succeeded earlier, but not again";
+                    }
+                    return writers.isEmpty()
+                            ? ""
+                            : String.join(", ", writers) + " accepted writes earlier, but not again";
+                },
+                run.progress());
     }
 
     private RequestKinds kinds() {

@@ -113,6 +113,17 @@ class CampaignTest {
                 .contains("seed-1: no &lt;server&gt;", "seed-3: no &lt;server&gt;");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"same state", "answers"})
+    void aMemberThatIsStuckInOneRunIsNotExcusedByTheOthers(String check) throws Exception {
+        findingsOfRun = number -> List.of(
+                RECOVERED,
+                new Finding(check, number == 2 ? new Verdict.Unknown("S2 is stuck") : new Verdict.Valid("")));
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(directory.resolve("unconfirmed/seed-2/logs/n1.log")).hasContent("run 2");
+    }
+
     @Test
     void aHangThatRepeatsIsAViolationAndIsShrunk() throws Exception {
         findingsOfRun = number -> List.of(STUCK);

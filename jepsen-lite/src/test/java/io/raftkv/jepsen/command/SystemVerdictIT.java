@@ -108,7 +108,15 @@ class SystemVerdictIT {
         environment.put("BUG", "stuck-replica");
 
         assertStatus(2, "--nodes 2 --rate 50 --time 4s" + schedule("3500ms kill start kill S2"));
-        assertThat(output).contains("n2 served before the faults");
+        assertThat(output).contains("n2 served earlier");
+    }
+
+    @Test
+    void aTypeOfRequestThatNeverWorksAgainIsNotGood() throws Exception {
+        environment.put("BUG", "only-blind-writes-after-restart");
+
+        assertStatus(2, "--rate 50 --time 3s" + schedule("2500ms kill start kill all"));
+        assertThat(output).contains("of the type txn that reads and writes succeeded");
     }
 
     @Test

@@ -5,10 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SystemExportTest {
+
+    @Test
+    void filesInSubdirectoriesAreCopiedOrListed(@TempDir Path home, @TempDir Path target) throws IOException {
+        Files.createDirectory(home.resolve("lib"));
+        Files.writeString(
+                home.resolve("start.sh"), ". \"$here/lib/common.sh\"; python3 server.py server.conf users.txt");
+        Files.writeString(home.resolve("server.py"), "from lib import store");
+        Files.writeString(home.resolve("lib/store.py"), "open('schema.sql')");
+        var needed = List.of("lib/common.sh", "lib/__init__.py", "schema.sql", "server.conf");
+        for (String name : needed) {
+            Files.createFile(home.resolve(name));
+        }
+        Files.createFile(home.resolve("users.txt"));
+        Path file = Files.writeString(
+                home.resolve("system.yaml"), "ports: 7000\nstart: sh start.sh ${data}\nclient: cat\nworkload: g-set\n");
+
+        SystemExport.copy(SystemFile.read(file), target);
+
+        assertThat(needed).allMatch(name -> Files.exists(target.resolve(name)));
+        assertThat(target.resolve("not-copied.txt")).content().startsWith("users.txt");
+    }
 
     @Test
     void aReportGetsTheScriptsAndTheirModulesButNoKey(@TempDir Path directory) throws IOException {
