@@ -158,6 +158,7 @@
         <include>helm/raft-kv/templates/_pods.tpl</include>
         <include>helm/raft-kv/templates/backup.yaml</include>
         <include>helm/raft-kv/templates/certificates.yaml</include>
+        <include>helm/raft-kv/templates/init.yaml</include>
         <include>helm/raft-kv/templates/monitoring.yaml</include>
         <include>helm/raft-kv/templates/network.yaml</include>
         <include>helm/raft-kv/templates/shrinking.yaml</include>
