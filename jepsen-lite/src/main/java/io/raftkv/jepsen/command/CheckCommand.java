@@ -64,8 +64,8 @@ final class CheckCommand extends Subcommand {
             names = "--consistency-models",
             paramLabel = "MODEL",
             description =
-                    "For transactions: strict-serializable (default), serializable, snapshot-isolation, read-committed"
-                            + " or read-uncommitted.")
+                    "For transactions: strict-serializable (default), serializable, repeatable-read, snapshot-isolation,"
+                            + " read-committed or read-uncommitted.")
     private @Nullable String consistency;
 
     @Option(

@@ -80,9 +80,8 @@ final class NodeFlags {
             names = "--consistency-models",
             split = ",",
             paramLabel = "MODEL",
-            description =
-                    "for txn-*: strict-serializable (default), serializable, snapshot-isolation, read-committed or"
-                            + " read-uncommitted")
+            description = "for txn-*: strict-serializable (default), serializable, repeatable-read, snapshot-isolation,"
+                    + " read-committed or read-uncommitted; for lin-kv: sequential")
     private List<String> models = List.of("strict-serializable");
 
     @Option(

@@ -8,6 +8,7 @@ import io.raftkv.jepsen.checker.CounterChecker;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.EchoChecker;
 import io.raftkv.jepsen.checker.EventualSetChecker;
+import io.raftkv.jepsen.checker.SequentialChecker;
 import io.raftkv.jepsen.checker.UniqueIdsChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
@@ -218,7 +219,14 @@ public final class NodeWorkloads {
 
         private final Keys keys;
 
+        /** The check of sequential consistency needs values that are written only once. */
+        private final boolean isSequential;
+
+        /** The last such value that was sent to each key, which a cas has a chance to find. */
+        private final Map<Long, Long> lastSent = new HashMap<>();
+
         Registers(NodeProgram program) {
+            isSequential = program.consistency() == ConsistencyModel.SEQUENTIAL;
             keys = new Keys(program, 3, 100);
         }
 
@@ -231,6 +239,11 @@ public final class NodeWorkloads {
                 return read(keys.toRead(turn));
             }
             long key = keys.toWrite(turn);
+            if (isSequential) {
+                from = lastSent.getOrDefault(key, from);
+                to = VALUES + turn.number();
+                lastSent.put(key, to);
+            }
             return kind < 4 ? write(key, to) : cas(key, from, to);
         }
 
@@ -265,12 +278,13 @@ public final class NodeWorkloads {
 
         @Override
         public Checker checker() {
-            return new LinKvChecker();
+            return isSequential ? new SequentialChecker() : new LinKvChecker();
         }
 
         @Override
         public Optional<DurabilityChecker.Data> data() {
-            return Optional.of(DurabilityChecker.Data.REGISTERS);
+            return Optional.of(
+                    isSequential ? DurabilityChecker.Data.MERGED_REGISTERS : DurabilityChecker.Data.REGISTERS);
         }
 
         @Override

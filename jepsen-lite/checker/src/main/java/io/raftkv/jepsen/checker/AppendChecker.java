@@ -33,12 +33,16 @@ public final class AppendChecker implements Checker {
         this(ConsistencyModel.STRICT_SERIALIZABLE);
     }
 
-    /** Checks any model. */
+    /** Checks any model but {@link ConsistencyModel#SEQUENTIAL}. */
     public AppendChecker(ConsistencyModel model) {
         this(model, false);
     }
 
     private AppendChecker(ConsistencyModel model, boolean isOfRegisters) {
+        if (model == ConsistencyModel.SEQUENTIAL) {
+            throw new IllegalArgumentException(
+                    "sequential is a model for the workload lin-kv; for transactions, use serializable");
+        }
         this.model = model;
         this.isOfRegisters = isOfRegisters;
     }

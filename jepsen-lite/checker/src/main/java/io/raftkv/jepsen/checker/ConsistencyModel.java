@@ -8,8 +8,12 @@ public enum ConsistencyModel {
     READ_COMMITTED("read committed"),
     /** Also, a transaction reads from one state, and no update is lost: no {@code G-single} or {@code G-nonadjacent}. */
     SNAPSHOT_ISOLATION("snapshot isolation"),
+    /** Also, no write skew on single items: no {@code G2-item}. Without reads of predicates, that is the same as serializability. */
+    REPEATABLE_READ("repeatable read"),
     /** Transactions seem to run one after the other: no {@code G2}. */
     SERIALIZABLE("serializability"),
+    /** That order also agrees with the order of each process. Only for single operations: see {@link SequentialChecker}. */
+    SEQUENTIAL("sequential consistency"),
     /** That order also agrees with real time. */
     STRICT_SERIALIZABLE("strict serializability");
 
@@ -28,7 +32,7 @@ public enum ConsistencyModel {
             case "G0", "own-write", "unwritten", "duplicate" -> READ_UNCOMMITTED;
             case "G1a", "G1b", "G1c", "incompatible-order", "future-read" -> READ_COMMITTED;
             case "G-single", "G-nonadjacent", "internal", "lost-update" -> SNAPSHOT_ISOLATION;
-            case "G2" -> SERIALIZABLE;
+            case "G2" -> REPEATABLE_READ;
             default -> STRICT_SERIALIZABLE;
         };
         return compareTo(weakest) >= 0;

@@ -19,6 +19,8 @@ record Dependency(int from, int to, Kind kind, String reason) {
         /** The earlier transaction read a state without the later one's write. */
         RW,
         /** The earlier transaction had ended before the later one began. */
-        REALTIME
+        REALTIME,
+        /** One process performed both, in this order. */
+        PROCESS
     }
 }

@@ -55,6 +55,10 @@ final class DependencyGraph {
         return new Dependency(edge.from() % outgoing.size(), edge.to() % outgoing.size(), edge.kind(), edge.reason());
     }
 
+    List<Dependency> from(int transaction) {
+        return outgoing.get(transaction);
+    }
+
     /** How many transactions {@link #shortestWay} has visited in all. */
     long visits() {
         return visits;
