@@ -215,6 +215,7 @@
         <include>jepsen-lite/examples/systems/README.md</include>
         <include>jepsen-lite/examples/systems/etcd</include>
         <include>jepsen-lite/examples/systems/etcd/client.py</include>
+        <include>jepsen-lite/examples/systems/etcd/operations.yaml</include>
         <include>jepsen-lite/examples/systems/etcd/raft-kv.yaml</include>
         <include>jepsen-lite/examples/systems/etcd/system.yaml</include>
         <include>jepsen-lite/examples/systems/hashicorp-raft</include>
@@ -223,6 +224,12 @@
         <include>jepsen-lite/examples/systems/hashicorp-raft/main.go</include>
         <include>jepsen-lite/examples/systems/hashicorp-raft/system.yaml</include>
         <include>jepsen-lite/examples/systems/http_client.py</include>
+        <include>jepsen-lite/examples/systems/keyspaces</include>
+        <include>jepsen-lite/examples/systems/keyspaces/client.py</include>
+        <include>jepsen-lite/examples/systems/keyspaces/system.yaml</include>
+        <include>jepsen-lite/examples/systems/postgresql</include>
+        <include>jepsen-lite/examples/systems/postgresql/client.py</include>
+        <include>jepsen-lite/examples/systems/postgresql/system.yaml</include>
         <include>jepsen-lite/examples/systems/ratis</include>
         <include>jepsen-lite/examples/systems/ratis/pom.xml</include>
         <include>jepsen-lite/examples/systems/ratis/src</include>
@@ -231,9 +238,13 @@
         <include>jepsen-lite/examples/systems/redis</include>
         <include>jepsen-lite/examples/systems/redis/client.py</include>
         <include>jepsen-lite/examples/systems/redis/system.yaml</include>
+        <include>jepsen-lite/examples/systems/redis-aof</include>
+        <include>jepsen-lite/examples/systems/redis-aof/client.py</include>
+        <include>jepsen-lite/examples/systems/redis-aof/system.yaml</include>
         <include>jepsen-lite/examples/systems/zookeeper</include>
         <include>jepsen-lite/examples/systems/zookeeper/client.py</include>
         <include>jepsen-lite/examples/systems/zookeeper/reads.yaml</include>
+        <include>jepsen-lite/examples/systems/zookeeper/sequential.yaml</include>
         <include>jepsen-lite/examples/systems/zookeeper/writes.yaml</include>
         <include>jepsen-lite/src</include>
         <include>jepsen-lite/src/test</include>

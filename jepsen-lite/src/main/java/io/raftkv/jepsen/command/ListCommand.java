@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.selftest.SelfTest;
@@ -25,6 +26,9 @@ final class ListCommand extends Subcommand {
         out().println();
         out().println("Other nemeses for --world process:");
         Nemeses.ofProcesses().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
+        out().println();
+        out().println("Other nemeses for --system:");
+        SystemNemeses.ALL.forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out().println();
         out().println("Checks of this project's server that only some runs have (select them with --checks):");
         for (SelfTest test : SelfTest.values()) {

@@ -309,10 +309,11 @@ final class RunCommand extends Subcommand {
                 || Stream.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit")
                         .noneMatch(this::isGiven);
         boolean choosesFaults = !isGiven("--nemesis") && flags.schedule() == null;
+        TestSpec usual = flags.changed(description.test("none", flags.seed()), description);
         if (choosesFaults && (isSearch || runs > 1)) {
-            systemWorld.requirePossibleFaults();
+            systemWorld.requirePossibleFaults(usual.nodes());
         }
-        TestSpec usual = flags.changed(description.test("none", flags.seed()));
+
         List<String> kinds = choosesFaults ? systemWorld.kinds(usual.nodes()) : Nemeses.names(usual.nemesis());
         Coverage plan = Coverage.ofRetried(kinds);
         var campaign = new Campaign(
@@ -321,7 +322,7 @@ final class RunCommand extends Subcommand {
                 plan,
                 reportOfRun(network == NetworkKind.PROXY ? " --network proxy" : ""));
         notes.forEach(campaign::announce);
-        LongFunction<TestSpec> random = seed -> flags.changed(systemWorld.draw(seed, usual.nodes()));
+        LongFunction<TestSpec> random = seed -> flags.changed(systemWorld.draw(seed, usual.nodes()), description);
         if (!isSearch) {
             return campaign.runEach(systemWorld::open, seed -> planOf(random.apply(seed)), runs);
         } else if (!choosesFaults) {
@@ -336,18 +337,24 @@ final class RunCommand extends Subcommand {
                             .orElseGet(() -> systemWorld.nextKinds(plan.untriedFaults(), usual.nodes()));
                     return next.isEmpty()
                             ? random.apply(seed)
-                            : usual.seed(seed).nemesis(String.join("+", next));
+                            : flags.changed(description.test(String.join("+", next), seed), description);
                 },
                 1);
     }
 
-    private static String describePlan(SystemWorld systemWorld, TestSpec usual) {
-        int needed = systemWorld.runsForAllKinds(usual.nodes());
+    private String describePlan(SystemWorld systemWorld, TestSpec usual) {
+        List<String> planned = systemWorld.runsForAllKinds(usual.nodes());
+        int needed = planned.size();
+        Duration time = planned.stream()
+                .map(faults -> flags.changed(usual.nemesis(faults), systemWorld.system())
+                        .time()
+                        .plus(OVERHEAD_OF_RUN))
+                .reduce(Duration.ZERO, Duration::plus);
         var kinds = systemWorld.kinds(usual.nodes());
         var omitted = systemWorld.omittedKinds(usual.nodes());
         return "plan: " + usual.workload() + " under " + (kinds.isEmpty() ? "no faults" : String.join(", ", kinds))
                 + "; that takes about "
-                + usual.time().plus(OVERHEAD_OF_RUN).multipliedBy(needed).toSeconds() + " s in " + needed
+                + time.toSeconds() + " s in " + needed
                 + (needed == 1 ? " run" : " runs") + ", or longer if the servers start slowly"
                 + (omitted.isEmpty() ? "" : "\nnot in the plan: " + String.join(", ", omitted));
     }

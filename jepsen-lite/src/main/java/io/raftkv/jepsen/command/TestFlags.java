@@ -6,6 +6,7 @@ import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.system.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,6 +134,10 @@ final class TestFlags {
      * @param running the number of servers that already run; 0 if the tester starts them
      */
     TestSpec first(@Nullable NodeProgram program, int running) {
+        return first(program, running, nemesis == null ? "none" : nemesis.replace(',', '+'));
+    }
+
+    private TestSpec first(@Nullable NodeProgram program, int running, String faults) {
         try {
             boolean isUsual = program == null;
             boolean isOfMaelstrom = !isUsual && isCalledTest();
@@ -147,7 +152,7 @@ final class TestFlags {
                     : !isUsual && rate == 0 ? 1 : (int) Math.ceil(rate);
             return new TestSpec(
                     workload,
-                    nemesis == null ? "none" : nemesis.replace(',', '+'),
+                    faults,
                     servers,
                     isOfMaelstrom && !isGiven("--clients")
                             ? servers
@@ -169,16 +174,17 @@ final class TestFlags {
     }
 
     /** A test of a described system, with what the flags say in place of its own values. */
-    TestSpec changed(TestSpec usual) {
-        TestSpec given = first(usual.program(), 0);
+    TestSpec changed(TestSpec usual, SystemDescription system) {
+        String faults = nemesis != null ? system.qualified(nemesis) : schedule != null ? "none" : usual.nemesis();
+        TestSpec given = first(usual.program(), 0, faults);
         int servers = isGiven("--nodes") ? given.nodes() : usual.nodes();
         return new TestSpec(
                 isGiven("--workload") ? workload : usual.workload(),
-                nemesis != null || schedule != null ? given.nemesis() : usual.nemesis(),
+                faults,
                 servers,
                 isGiven("--clients") ? Quantities.clients(clients, servers) : usual.clients() / usual.nodes() * servers,
                 isGiven("--rate") ? given.rate() : usual.rate(),
-                isGiven("--time") || isGiven("--time-limit") ? given.time() : usual.time(),
+                isGiven("--time") || isGiven("--time-limit") ? given.time() : system.lengthOf(faults, servers),
                 usual.seed(),
                 usual.conditions(),
                 usual.program());
@@ -227,6 +233,12 @@ final class TestFlags {
                 throw new IllegalArgumentException(
                         "the schedule has no steps, so no fault would be injected; omit the flag if that is intended");
             }
+            faults.steps().stream()
+                    .filter(step -> step.isAction() && test.program() == null)
+                    .findFirst()
+                    .ifPresent(step -> {
+                        throw new IllegalArgumentException("step '" + step + "' needs --system");
+                    });
             faults.requireToFit(test.nodes(), test.clients(), test.time());
             return faults;
         } catch (IllegalArgumentException wrong) {

@@ -3,12 +3,19 @@ package io.raftkv.jepsen.etcd;
 import static io.raftkv.jepsen.real.ProcessNemesis.done;
 import static io.raftkv.jepsen.real.ProcessNemesis.each;
 
+import io.raftkv.jepsen.os.LoopDisks;
+import io.raftkv.jepsen.process.Program;
+import io.raftkv.jepsen.real.ProcessNemesis;
 import io.raftkv.jepsen.real.TargetFaults;
 import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.storage.StorageOptions;
 
 /** The faults of servers with etcd's flags and API, of which some need this project's server. */
-record EtcdFaults(EtcdServers servers, SmallDisks disks, MembershipFaults members, ProcessServiceFaults service)
+record EtcdFaults(EtcdServers servers, LoopDisks disks, MembershipFaults members, ProcessServiceFaults service)
         implements TargetFaults {
+
+    /** A full disk leaves a server its reserve. Without that, RocksDB rightly stops the server, and nothing is tested. */
+    private static final long RESERVE_BYTES = StorageOptions.DEFAULTS.reserveBytes();
 
     @Override
     public String objection(Fault fault) {
@@ -16,7 +23,10 @@ record EtcdFaults(EtcdServers servers, SmallDisks disks, MembershipFaults member
             return objectionForForeignServers(fault);
         }
         return switch (fault) {
-            case Fault.DiskFull full -> SmallDisks.objection(servers.program());
+            case Fault.DiskFull full ->
+                servers.program() instanceof Program.RaftKv
+                        ? ""
+                        : "only this project's server is known to refuse writes before its disk is completely full: use --system";
             case Fault.DiskCorrupt corrupt -> members.objectionToForeigners();
             case Fault.Members(var change) -> members.objection(change);
             default -> "";
@@ -41,16 +51,21 @@ record EtcdFaults(EtcdServers servers, SmallDisks disks, MembershipFaults member
             case Fault.DiskCorrupt(var target, var path) -> each(servers, target, id -> servers.damage(id, path));
             case Fault.Rebuild(var target) -> each(servers, target, id -> done(() -> servers.restart(id)));
             case Fault.OfService ofService -> service.inject(ofService, onLateHit);
-            case Fault.DiskFull(var target, var room) ->
-                each(servers, target, id -> done(() -> disks.fill(servers.place(id), room)));
-            case Fault.HealDisk(var target) -> each(servers, target, id -> done(() -> disks.heal(servers.place(id))));
+            case Fault.PowerLoss(var target) -> ProcessNemesis.cutPower(servers, target, disks);
+            case Fault.DiskFull(var target, var free) ->
+                each(servers, target, id -> disks.fill(servers.place(id).directory(), RESERVE_BYTES + free));
+            case Fault.HealDisk(var target) ->
+                each(
+                        servers,
+                        target,
+                        id -> done(() -> disks.free(servers.place(id).directory())));
             default -> throw new IllegalStateException("objected to: " + fault.text());
         };
     }
 
     @Override
     public void healAll() {
-        disks.healAll();
+        disks.freeAll();
         service.healAll();
     }
 }

@@ -11,6 +11,7 @@ import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.LogFile;
 import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.StoredFiles;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.HarnessException;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -225,10 +227,14 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
         boolean isAffordable = damaged.isEmpty()
                 && !isRunning(id)
                 && wanted.stream().allMatch(other -> other == id || isRunning(other));
-        if (!isAffordable || !new StoredFiles(place(id).raftData()).flipBit(path)) {
-            return false;
-        }
-        return damaged.add(id);
+        return isAffordable
+                && new StoredFiles(place(id).raftData())
+                        .last(path)
+                        .filter(file -> StoredFiles.damage(
+                                        file, StoredFiles.Damage.BIT_FLIP, ThreadLocalRandom.current())
+                                .isPresent())
+                        .isPresent()
+                && damaged.add(id);
     }
 
     /** Starts a server without data that was added to the cluster. */

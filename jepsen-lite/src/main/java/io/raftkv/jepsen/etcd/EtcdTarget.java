@@ -16,6 +16,7 @@ import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.os.TempDirectory;
@@ -111,10 +112,12 @@ public final class EtcdTarget implements Target {
         this.places = options.program() instanceof Program.Running(var endpoints)
                 ? ServerLocation.of(endpoints, temp)
                 : ServerLocation.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), temp);
+        var disks = LoopDisks.forSchedule(
+                schedule, places.stream().map(ServerLocation::name).toList(), temp);
         this.network = networkOf(options);
         temp.atEnd(network::close);
         this.clocks = clocksOf(options);
-        var disks = disksOf(options.program());
+
         this.servers = new EtcdServers(options, network, clocks, places, spec.nodes(), workload.rootPassword());
         temp.atEnd(servers::close);
         var service = new ProcessServiceFaults(servers, network, timer.executor());
@@ -129,7 +132,7 @@ public final class EtcdTarget implements Target {
     private ProcessNetwork networkOf(ProcessOptions options) {
         return switch (options.network()) {
             case PROXY -> new ProxyNetwork(options.program(), places, temp.path());
-            case NAMESPACES -> new NamespaceNetwork(places, temp);
+            case NAMESPACES -> new NamespaceNetwork(places, schedule, temp);
         };
     }
 
@@ -146,11 +149,6 @@ public final class EtcdTarget implements Target {
                         .map(place -> new StatusProbe(network.testerAddress(place), http))
                         .toList(),
                 broken -> timer.failed("a fault could not wait for its moment: " + broken));
-    }
-
-    private SmallDisks disksOf(Program program) {
-        boolean areFilled = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.DiskFull);
-        return areFilled && SmallDisks.objection(program).isEmpty() ? SmallDisks.make(places, temp) : SmallDisks.NONE;
     }
 
     @Override

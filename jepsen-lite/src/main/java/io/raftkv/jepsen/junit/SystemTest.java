@@ -35,6 +35,7 @@ public final class SystemTest {
     private SystemClient.@Nullable Connector connector;
     private TestSpec spec;
     private Path report;
+    private boolean hasOwnTime;
 
     private SystemTest(SystemDescription system) {
         this.system = system;
@@ -59,13 +60,17 @@ public final class SystemTest {
 
     /** Sets the faults, such as {@code partition+kill}. */
     public SystemTest nemesis(String names) {
-        spec = spec.nemesis(names);
+        spec = spec.nemesis(system.qualified(names));
+        if (!hasOwnTime) {
+            spec = spec.time(system.lengthOf(spec.nemesis(), spec.nodes()));
+        }
         return this;
     }
 
     /** Sets how long the clients work. */
     public SystemTest time(Duration time) {
         spec = spec.time(time);
+        hasOwnTime = true;
         return this;
     }
 

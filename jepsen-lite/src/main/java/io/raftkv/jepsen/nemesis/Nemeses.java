@@ -28,6 +28,9 @@ public final class Nemeses {
     /** The name of a nemesis that pauses each leader. It is made for described systems, and is not in the list. */
     public static final String PAUSE_PRIMARIES = "pause-primaries";
 
+    /** The names of the nemeses that discard what servers have not made durable. */
+    public static final List<String> POWER_LOSSES = List.of("power-loss", "power-loss-all");
+
     private static final Fault HEAL_NETWORK = new Fault.HealNetwork();
     private static final Fault RESTART = new Fault.Restart(Target.Group.ALL);
     private static final List<Fault> HEAL_DISKS = List.of(new Fault.HealDisk(Target.Group.ALL), RESTART);
@@ -226,7 +229,7 @@ public final class Nemeses {
         return servers
                 >= switch (name) {
                     case "majorities-ring" -> 4;
-                    case "bridge" -> 3;
+                    case "bridge", SystemNemeses.ROLLING_OUTAGE -> 3;
                     case ANY_PARTITION, "partition-one", "partition-half", "primaries", "one-way", "flapping" -> 2;
                     default -> 1;
                 };
@@ -235,11 +238,13 @@ public final class Nemeses {
     private static Nemesis named(String name) {
         if (name.equals(ANY_PARTITION)) {
             return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
+        } else if (name.startsWith(SystemNemeses.CUSTOM)) {
+            return SystemNemeses.custom(name);
         } else if (name.equals(PAUSE_PRIMARIES)) {
             return servers(
                     name, "each leader is paused", any -> new Fault.Pause(Target.Group.LEADERS), Fault.Resume::new);
         }
-        return Stream.of(ALL, ofKeyspaces(), OF_PROCESSES, List.<Nemesis>of(new FlappingPrimaries()))
+        return Stream.of(ALL, ofKeyspaces(), OF_PROCESSES, SystemNemeses.ALL, List.<Nemesis>of(new FlappingPrimaries()))
                 .flatMap(List::stream)
                 .filter(nemesis -> nemesis.name().equals(name))
                 .findFirst()

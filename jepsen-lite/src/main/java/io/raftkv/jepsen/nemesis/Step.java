@@ -57,6 +57,26 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
         this(at, Moment.AT_ONCE, nemesis, phase, fault);
     }
 
+    /** The fault of an action. {@link Fault} is sealed and belongs to the simulation, so an operator's step there carries the target. */
+    static Fault actionAt(Target target) {
+        return new Fault.Rebuild(target);
+    }
+
+    /** Whether the name of the nemesis alone says what happens, as in {@code graceful-stop start at S1}. Only described systems have such steps. */
+    public boolean isAction() {
+        return fault instanceof Fault.Rebuild && SystemNemeses.has(nemesis);
+    }
+
+    /** The servers of a step that {@linkplain #isAction is an action}. */
+    public Target actionTarget() {
+        return ((Fault.Rebuild) fault).target();
+    }
+
+    /** What happens, as a schedule says it. */
+    public String faultText() {
+        return isAction() ? "at " + actionTarget() : fault.text();
+    }
+
     FaultSchedule.Timed timed() {
         return new FaultSchedule.Timed(at, fault);
     }
@@ -150,8 +170,8 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
         }
         String[] timeAndMoment = words[0].split(WAITS_FOR, 2);
         var moment = timeAndMoment.length == 1 ? Moment.AT_ONCE : Moment.parse(timeAndMoment[1]);
-        var timed =
-                FaultSchedule.parse(timeAndMoment[0] + " " + words[3]).faults().getFirst();
+        String fault = SystemNemeses.has(words[1]) ? words[3].replaceFirst("^at\\b", "rebuild") : words[3];
+        var timed = FaultSchedule.parse(timeAndMoment[0] + " " + fault).faults().getFirst();
         return new Step(timed.at(), moment, words[1], Phase.parse(words[2]), timed.fault());
     }
 
@@ -159,6 +179,6 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
     public String toString() {
         String[] timeAndFault = timed().toString().split(" ", 2);
         String time = moment == Moment.AT_ONCE ? timeAndFault[0] : timeAndFault[0] + WAITS_FOR + moment;
-        return time + " " + nemesis + " " + phase + " " + timeAndFault[1];
+        return time + " " + nemesis + " " + phase + " " + faultText();
     }
 }

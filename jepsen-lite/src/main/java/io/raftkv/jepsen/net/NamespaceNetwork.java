@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.net;
 
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.os.Shell;
@@ -17,18 +19,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each server its own Linux network namespace, all connected to one bridge. A packet filter cuts a link at its
- * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program. Clients have the
- * address of the bridge, and reach all servers.
+ * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program. Slow and lossy links
+ * lead through a {@link PacketRelay}. Clients have the address of the bridge, or a namespace of their own if their links get faults.
  */
 public final class NamespaceNetwork implements ProcessNetwork {
     /** These addresses exist only within the namespaces, so all runs can have the same. */
     private static final String PREFIX = "10.213.0.";
+
+    /** The number of the host of all clients, if they have one. */
+    static final long CLIENTS = 253;
+
+    private static final String BRIDGE = PREFIX + 254;
 
     private static final String FILTER = """
             table inet jepsen {
@@ -44,31 +52,46 @@ public final class NamespaceNetwork implements ProcessNetwork {
     private final String ip = Namespaces.tool("ip");
     private final String nft = Namespaces.tool("nft");
     private final Map<ServerLocation, List<String>> unheard = new HashMap<>();
-    private @Nullable Tunnel tunnel;
+    private final Map<Link, LinkConditions> badLinks = new ConcurrentHashMap<>();
+    private final Map<String, Tunnel> tunnels = new ConcurrentHashMap<>();
+    private final @Nullable ServerLocation clients;
+    private final @Nullable PacketRelay relay;
     private long dropped;
 
     /**
-     * Creates the namespaces. The temporary directory removes them at its end.
+     * Creates the namespaces for the faults of a schedule. The temporary directory removes them at its end.
      *
      * @throws HarnessException if that is impossible; the message says what is missing
      */
-    public NamespaceNetwork(List<ServerLocation> servers, TempDirectory temp) {
+    public NamespaceNetwork(List<ServerLocation> servers, Schedule schedule, TempDirectory temp) {
+        List<Fault> faults = schedule.steps().stream().map(Step::fault).toList();
+        this.clients = faults.stream().anyMatch(Fault.ClientLinks.class::isInstance)
+                ? new ServerLocation(CLIENTS, ServerLocation.LOOPBACK, 0, 0, temp.path())
+                : null;
         this.servers = servers;
         this.temp = temp;
         this.namespaces = Namespaces.open(temp);
         configure(
                 null,
                 "link add bridge0 type bridge",
-                "address add " + PREFIX + "254/24 dev bridge0",
+                "address add " + BRIDGE + "/24 dev bridge0",
                 "link set bridge0 up");
         try {
             for (ServerLocation server : servers) {
                 add(server);
             }
+            if (clients != null) {
+                add(clients);
+            }
             nameHosts();
         } catch (IOException e) {
             throw new HarnessException("cannot write to " + temp.path() + ": " + e, e);
         }
+        boolean hasBadLinks = clients != null
+                || faults.stream().anyMatch(fault -> fault instanceof Fault.Links || fault instanceof Fault.OneLink);
+        this.relay = hasBadLinks && PacketRelay.whyUnavailable().isEmpty()
+                ? new PacketRelay(namespaces, badLinks, temp)
+                : null;
     }
 
     private void add(ServerLocation server) throws IOException {
@@ -119,15 +142,29 @@ public final class NamespaceNetwork implements ProcessNetwork {
     /** All clients use the same address. */
     @Override
     public InetSocketAddress clientAddress(int client, ServerLocation server) {
-        return testerAddress(server);
+        return addressForClients(server, server.clientPort());
     }
 
     @Override
-    public synchronized InetSocketAddress testerAddress(ServerLocation server, int port) {
-        if (tunnel == null) {
-            tunnel = new Tunnel(namespaces, temp);
-        }
-        return tunnel.to(new InetSocketAddress(host(server), port));
+    public InetSocketAddress addressForClients(ServerLocation server, int port) {
+        return throughTunnel(clients, server, port);
+    }
+
+    @Override
+    public InetSocketAddress testerAddress(ServerLocation server, int port) {
+        return throughTunnel(null, server, port);
+    }
+
+    private InetSocketAddress throughTunnel(@Nullable ServerLocation from, ServerLocation to, int port) {
+        return tunnels.computeIfAbsent(
+                        from == null ? "tunnel" : from.name(),
+                        name -> new Tunnel(name, launch -> at(from, launch), temp))
+                .to(new InetSocketAddress(host(to), port));
+    }
+
+    @Override
+    public Launch atClients(Launch launch) {
+        return at(clients, launch);
     }
 
     @Override
@@ -167,22 +204,71 @@ public final class NamespaceNetwork implements ProcessNetwork {
 
     @Override
     public void setConditions(Function<Link, LinkConditions> conditions) {
-        // Links are either good or cut; see objection.
+        for (ServerLocation from : servers) {
+            route(from, servers, to -> conditions.apply(new Link(from.id(), to.id())));
+        }
+    }
+
+    /** All clients share an address, so the fault of the client with a number cuts all of them off from the server with that number. */
+    @Override
+    public void setClientFaults(List<Fault.ClientLinks> faults) {
+        if (clients == null) {
+            return;
+        }
+        Function<ServerLocation, List<Fault.ClientLinks>> at = server -> faults.stream()
+                .filter(fault ->
+                        fault.client() == 0 || (fault.client() - 1) % servers.size() == servers.indexOf(server))
+                .toList();
+        route(clients, servers, to -> ProcessNetwork.conditionsOf(at.apply(to), Fault.ClientLinks.Way.REQUESTS));
+        for (ServerLocation from : servers) {
+            route(
+                    from,
+                    List.of(clients),
+                    to -> ProcessNetwork.conditionsOf(at.apply(from), Fault.ClientLinks.Way.ANSWERS));
+        }
+    }
+
+    /** Only bad links lead through the relay, so good ones keep the speed of the kernel. */
+    private void route(
+            ServerLocation from, List<ServerLocation> hosts, Function<ServerLocation, LinkConditions> conditions) {
+        var changes = new ArrayList<String>();
+        for (ServerLocation to : hosts) {
+            var link = new Link(from.id(), to.id());
+            LinkConditions wanted = conditions.apply(to);
+            boolean isGood = from.equals(to) || wanted.equals(LinkConditions.GOOD);
+            if (isGood && badLinks.remove(link) != null) {
+                changes.add("route delete " + host(to));
+            } else if (!isGood && badLinks.put(link, wanted) == null) {
+                changes.add("route add " + host(to) + " via " + BRIDGE);
+            }
+        }
+        if (!changes.isEmpty()) {
+            configure(namespace(from), changes.toArray(String[]::new));
+        }
     }
 
     @Override
-    public void setClientFaults(List<Fault.ClientLinks> faults) {
-        // Links are either good or cut; see objectionToClientFaults.
+    public boolean hasDegraded() {
+        return relay != null && relay.pollUse(link -> !isOfClients(link));
+    }
+
+    @Override
+    public boolean hasDisturbedClients() {
+        return relay != null && relay.pollUse(NamespaceNetwork::isOfClients);
+    }
+
+    private static boolean isOfClients(Link link) {
+        return link.from() == CLIENTS || link.to() == CLIENTS;
     }
 
     @Override
     public String objectionToClientFaults() {
-        return "all clients come from one address: use --network proxy";
+        return PacketRelay.whyUnavailable();
     }
 
     @Override
     public String objection(LinkConditions conditions) {
-        return "links between namespaces are good or cut: use --network proxy";
+        return PacketRelay.whyUnavailable();
     }
 
     @Override

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +57,16 @@ public final class Namespaces {
         List<String> create(String... command) {
             return join(
                     prefix(),
-                    List.of("setsid", "--wait", "unshare", "--net", "--ipc", "--pid", "--fork", "--mount-proc"),
+                    List.of(
+                            "setsid",
+                            "--wait",
+                            "unshare",
+                            "--net",
+                            "--ipc",
+                            "--pid",
+                            "--fork",
+                            "--mount-proc",
+                            "--propagation=slave"),
                     this == USER_NAMESPACE ? List.of("--user", "--map-root-user") : List.of(),
                     List.of(command));
         }
@@ -152,7 +160,7 @@ public final class Namespaces {
         var launch = Launch.of(privilege.create("sh", "-c", "echo ready; cat; exit"), Map.of());
         Process process = TestedProcess.start(launch, builder -> builder.redirectErrorStream(true))
                 .process();
-        temp.atEnd(() -> end(process));
+        temp.atEnd(() -> Shell.endInput(process));
         try {
             var output = process.inputReader(StandardCharsets.UTF_8);
             var before = output.lines().takeWhile(line -> !line.equals("ready")).toList(); // sudo may warn
@@ -176,17 +184,6 @@ public final class Namespaces {
         }
     }
 
-    private static void end(Process holder) {
-        try {
-            holder.getOutputStream().close();
-            holder.waitFor(10, TimeUnit.SECONDS);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot end the namespaces", e);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     /** The path of a program for administrators, which other users do not have on their path; its name if it is missing. */
     static String tool(String name) {
         return Shell.find(name, "/usr/sbin:/sbin").map(Path::toString).orElse(name);
@@ -199,6 +196,11 @@ public final class Namespaces {
      */
     String administer(@Nullable Path network, String input, String... command) {
         return Shell.runWith(input, join(enter(network), List.of(command)));
+    }
+
+    /** A launch with all permissions in the first network namespace. */
+    Launch asAdministrator(String... command) {
+        return Launch.of(join(enter(null), List.of(command)), Map.of());
     }
 
     /** The same launch inside, as the tester's user. {@code network} is as in {@link #administer}. */

@@ -6,6 +6,7 @@ import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -34,9 +35,19 @@ public interface ProcessNetwork extends AutoCloseable {
     /** The address at which one server must reach a port of another one, so that the faults of their link apply. */
     InetSocketAddress between(ServerLocation from, ServerLocation to, int port);
 
-    /** The same launch on the machine of a server; with null, where clients are. Any thread may call this. */
+    /** The same launch on the machine of a server; with null, where no fault applies. Any thread may call this. */
     default Launch at(@Nullable ServerLocation server, Launch launch) {
         return launch;
+    }
+
+    /** The same launch behind the links that faults of clients affect. Any thread may call this. */
+    default Launch atClients(Launch launch) {
+        return at(null, launch);
+    }
+
+    /** The address at which a client in this JVM reaches a port of a server over these links. */
+    default InetSocketAddress addressForClients(ServerLocation server, int port) {
+        return testerAddress(server, port);
     }
 
     /** JVM flags with which a server finds the others; may be empty. */
@@ -55,11 +66,31 @@ public interface ProcessNetwork extends AutoCloseable {
         return false;
     }
 
+    /** Whether faults of clients' links have met traffic since the last call; true if the network does not measure that. */
+    default boolean hasDisturbedClients() {
+        return true;
+    }
+
     /** Gives each link between servers its conditions. */
     void setConditions(Function<Link, LinkConditions> conditions);
 
     /** Delays or loses messages between clients and servers as these faults say, and makes all other links of clients good. */
     void setClientFaults(List<Fault.ClientLinks> faults);
+
+    /** What these faults together do to one direction of a client's link. */
+    static LinkConditions conditionsOf(List<Fault.ClientLinks> faults, Fault.ClientLinks.Way way) {
+        Duration delay = LinkConditions.GOOD.maxDelay();
+        int loss = 0;
+        for (Fault.ClientLinks fault : faults) {
+            if (fault.way() == way || fault.way() == Fault.ClientLinks.Way.BOTH) {
+                delay = delay.plus(fault.delay());
+                loss = Math.max(loss, fault.lossPercent());
+            }
+        }
+        return LinkConditions.GOOD
+                .withDelays(LinkConditions.GOOD.minDelay(), delay)
+                .withLoss(loss);
+    }
 
     /** The reason why links of clients cannot be made bad; empty if they can. */
     default String objectionToClientFaults() {

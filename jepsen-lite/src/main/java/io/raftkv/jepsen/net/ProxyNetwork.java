@@ -15,7 +15,6 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -248,20 +247,11 @@ public final class ProxyNetwork implements ProcessNetwork {
     }
 
     private static void worsen(Wire wire, List<Fault.ClientLinks> faults, Fault.ClientLinks.Way way) {
-        Duration delay = LinkConditions.GOOD.maxDelay();
-        int loss = 0;
-        for (Fault.ClientLinks fault : faults) {
-            if (fault.way() == way || fault.way() == Fault.ClientLinks.Way.BOTH) {
-                delay = delay.plus(fault.delay());
-                loss = Math.max(loss, fault.lossPercent());
-            }
-        }
-        if (loss == ALL_IS_LOST) {
+        LinkConditions conditions = ProcessNetwork.conditionsOf(faults, way);
+        if (conditions.lossPercent() == ALL_IS_LOST) {
             wire.cut();
         } else {
-            wire.setConditions(LinkConditions.GOOD
-                    .withDelays(LinkConditions.GOOD.minDelay(), delay)
-                    .withLoss(loss));
+            wire.setConditions(conditions);
             wire.mend();
         }
     }

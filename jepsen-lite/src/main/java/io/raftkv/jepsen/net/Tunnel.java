@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Lets the tester's own threads reach servers in {@link Namespaces}, which no route leads to. Each connection to a port on
@@ -37,9 +38,9 @@ final class Tunnel {
     private final TempDirectory temp;
     private final Map<InetSocketAddress, InetSocketAddress> entrances = new ConcurrentHashMap<>();
 
-    /** Starts the inner end, and waits until it listens. */
-    Tunnel(Namespaces namespaces, TempDirectory temp) {
-        this.file = UnixDomainSocketAddress.of(temp.path().resolve("tunnel"));
+    /** Starts the inner end where {@code place} puts it, and waits until it listens. Its files have the {@code name}. */
+    Tunnel(String name, UnaryOperator<Launch> place, TempDirectory temp) {
+        this.file = UnixDomainSocketAddress.of(temp.path().resolve(name));
         this.temp = temp;
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = List.of(
@@ -52,8 +53,8 @@ final class Tunnel {
                 classPath(),
                 Inside.class.getName(),
                 file.getPath().toString());
-        Path log = temp.path().resolve("tunnel.txt");
-        var inside = TestedProcess.start(namespaces.inside(null, Launch.of(command, Map.of())), log);
+        Path log = temp.path().resolve(name + ".txt");
+        var inside = TestedProcess.start(place.apply(Launch.of(command, Map.of())), log);
         if (!Poll.until(() -> Files.exists(file.getPath()) || !inside.isAlive()) || !inside.isAlive()) {
             throw new HarnessException("cannot open a tunnel into the namespaces: " + LogFile.lastLine(log));
         }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -46,13 +47,15 @@ final class NodeFaults implements Cluster {
     private final EventQueue events;
     private final List<Node> nodes;
     private final Consumer<MessageRow> picture;
+    private final Predicate<Node> cutPower;
     private final ActiveFaults active;
     private final Map<String, LeaderIsolation> chases = new LinkedHashMap<>();
     private final RandomGenerator random;
     private final Deque<Long> senders = new ArrayDeque<>();
     private final Set<String> struck = new HashSet<>();
 
-    NodeFaults(EventQueue events, List<Node> nodes, long seed, Consumer<MessageRow> picture) {
+    NodeFaults(EventQueue events, List<Node> nodes, long seed, Consumer<MessageRow> picture, Predicate<Node> cutPower) {
+        this.cutPower = cutPower;
         this.random = new SplittableRandom(~seed);
         this.events = events;
         this.nodes = nodes;
@@ -62,6 +65,7 @@ final class NodeFaults implements Cluster {
 
     static boolean isPossible(Fault fault) {
         return fault instanceof Fault.Kill
+                || fault instanceof Fault.PowerLoss
                 || fault instanceof Fault.Restart
                 || fault instanceof Fault.Pause
                 || fault instanceof Fault.Resume
@@ -117,6 +121,7 @@ final class NodeFaults implements Cluster {
         String nemesis = step.nemesis();
         switch (step.fault()) {
             case Fault.Kill(var target) -> strike(step, target, Node::kill, "killed", MessageRow.Change.STOPS);
+            case Fault.PowerLoss(var target) -> losePower(step, select(target));
             case Fault.Pause(var target) -> strike(step, target, Node::pause, "paused", MessageRow.Change.NONE);
             case Fault.Restart(var target) -> restart(select(target));
             case Fault.Resume(var target) -> {
@@ -150,6 +155,19 @@ final class NodeFaults implements Cluster {
                 if (step.canStrike()) {
                     struck.add(step.nemesis());
                 }
+            }
+        }
+    }
+
+    private void losePower(Step step, List<Node> chosen) {
+        var running = chosen.stream().filter(Node::isRunning).toList();
+        for (Node node : running) {
+            note(node.id(), node.name() + " loses power", MessageRow.Change.STOPS);
+            node.kill();
+        }
+        for (Node node : chosen) {
+            if (cutPower.test(node) && running.contains(node) && step.canStrike()) {
+                struck.add(step.nemesis());
             }
         }
     }

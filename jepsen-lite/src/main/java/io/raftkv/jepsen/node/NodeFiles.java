@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
 import java.io.IOException;
@@ -23,10 +25,19 @@ final class NodeFiles implements AutoCloseable {
     private final List<Node> nodes;
     private final TempDirectory temp = TempDirectory.open("jepsen-nodes-");
 
-    NodeFiles(List<String> command, List<Node> nodes) {
+    private final LoopDisks disks;
+
+    NodeFiles(List<String> command, List<Node> nodes, Schedule schedule) {
         this.command = command.stream().map(NodeFiles::findable).toList();
         this.nodes = nodes;
+        this.disks =
+                LoopDisks.forSchedule(schedule, nodes.stream().map(Node::name).toList(), temp);
         temp.atEnd(() -> nodes.forEach(Node::abort));
+    }
+
+    /** See {@link LoopDisks#cutPower}. */
+    boolean cutPower(Node node) {
+        return disks.cutPower(temp.path().resolve(node.name()));
     }
 
     /**

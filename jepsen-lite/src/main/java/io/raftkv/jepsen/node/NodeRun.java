@@ -92,10 +92,14 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         for (int place = 0; place < plan.spec().nodes(); place++) {
             nodes.add(new Node(place + 1L, program.nodeName(place), this));
         }
-        this.faults = new NodeFaults(events, nodes, plan.spec().seed(), this::draw);
+        this.faults = new NodeFaults(events, nodes, plan.spec().seed(), this::draw, this::cutPower);
         this.network = new NodeNetwork(events, nodes, plan.spec(), program.latency(), faults);
         this.clients = new Clients(plan, workload, nodes, events, network, recorder);
-        this.files = new NodeFiles(program.command(), nodes);
+        this.files = new NodeFiles(program.command(), nodes, plan.schedule());
+    }
+
+    private boolean cutPower(Node node) {
+        return files.cutPower(node);
     }
 
     private void draw(MessageRow row) {

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.node;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
@@ -49,8 +50,13 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
         }
         for (Step step : plan.schedule().steps()) {
             if (!NodeFaults.isPossible(step.fault())) {
-                throw new IllegalArgumentException("step '" + step
-                        + "' is impossible with programs, which can only be killed, paused and given a bad network");
+                throw new IllegalArgumentException(
+                        "step '" + step
+                                + "' is impossible with programs, which can only be killed, paused and given a bad network, or lose power");
+            }
+            String reason = LoopDisks.whyImpossible(step.fault());
+            if (!reason.isEmpty()) {
+                throw new IllegalArgumentException(step.nemesis() + " cannot be done here: " + reason);
             }
         }
     }
@@ -60,6 +66,7 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
         var names = new ArrayList<>(List.of(Nemeses.ANY_PARTITION));
         NodeFaults.OF_NETWORK.forEach(names::addAll);
         names.addAll(NodeFaults.OF_KILLS);
+        names.addAll(Nemeses.POWER_LOSSES);
         return List.copyOf(names);
     }
 

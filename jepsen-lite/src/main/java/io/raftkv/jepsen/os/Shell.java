@@ -1,12 +1,16 @@
 package io.raftkv.jepsen.os;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftkv.jepsen.process.HarnessException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs commands of the operating system and waits for them. */
@@ -62,5 +66,26 @@ public final class Shell {
 
     public static boolean isRootOnLinux() {
         return isRoot() && System.getProperty("os.name", "").equals("Linux");
+    }
+
+    /** The text of a script that is a resource beside a class. */
+    public static String script(Class<?> owner, String name) {
+        try (var text = requireNonNull(owner.getResourceAsStream(name))) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the tester's script " + name, e);
+        }
+    }
+
+    /** Closes the input of a process that then cleans up and exits, and waits for that. */
+    public static void endInput(Process process) {
+        try {
+            process.getOutputStream().close();
+            process.waitFor(30, TimeUnit.SECONDS);
+        } catch (IOException hasEnded) {
+            // Only a pipe without a reader fails.
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

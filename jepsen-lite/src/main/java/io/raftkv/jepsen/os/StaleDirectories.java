@@ -3,6 +3,7 @@ package io.raftkv.jepsen.os;
 import io.raftkv.jepsen.process.HarnessException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Removes what killed testers left behind, for example after SIGKILL or an out-of-memory kill: the directory of a
- * {@link TempDirectory}, and small disks in it, which use memory until they are unmounted.
+ * {@link TempDirectory}, and its {@link LoopDisks} if their script was killed, too.
  */
 public final class StaleDirectories {
 
@@ -42,11 +43,20 @@ public final class StaleDirectories {
 
     private static String remove(Path temp) {
         try {
-            Tmpfs.unmountLeftIn(temp);
+            unmount(temp);
             TempDirectory.delete(temp);
             return "removed " + temp + ", left by a killed tester";
         } catch (IOException | UncheckedIOException | HarnessException refused) {
             return "cannot remove " + temp + ", left by a killed tester: " + refused.getMessage();
+        }
+    }
+
+    private static void unmount(Path temp) throws IOException {
+        Path mounts = Path.of("/proc/self/mounts");
+        if (Files.exists(mounts)
+                && !Files.isSymbolicLink(temp)
+                && Files.readString(mounts, StandardCharsets.ISO_8859_1).contains("/" + temp.getFileName() + " ")) {
+            Shell.run("umount", "--lazy", temp.toString());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkv.jepsen.process.HarnessException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,10 @@ public record TestedProcess(Process process, boolean isWrapped) {
 
     /** Sends SIGKILL and waits for the end. */
     public void kill() {
-        List<ProcessHandle> own = own();
+        kill(own());
+    }
+
+    private void kill(List<ProcessHandle> own) {
         signalGroup("KILL", own);
         own.forEach(ProcessHandle::destroyForcibly);
         try {
@@ -80,6 +84,29 @@ public record TestedProcess(Process process, boolean isWrapped) {
         while (own.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
         }
+    }
+
+    /**
+     * Asks the program to end, and kills what is left of it after a limit.
+     *
+     * @param signal such as {@code TERM}. The first process gets it, and any other only if it outlives those before it. With {@code 0}, this only waits
+     * @return whether all its processes have ended without SIGKILL
+     */
+    public boolean stop(String signal, Duration limit) {
+        List<ProcessHandle> own = own();
+        long end = System.nanoTime() + limit.toNanos();
+        boolean hasEnded = true;
+        for (ProcessHandle each : own) {
+            if (each.isAlive()) {
+                Shell.run("sh", "-c", "kill -s \"$0\" " + each.pid() + "; true", signal);
+                // A zombie is alive, but has no command.
+                hasEnded &= Poll.until(
+                        Duration.ofNanos(end - System.nanoTime()),
+                        () -> !each.isAlive() || each.info().command().isEmpty());
+            }
+        }
+        kill(own);
+        return hasEnded && !wasKilled();
     }
 
     /** Sends SIGSTOP, which pauses the process with its connections open. */

@@ -33,8 +33,8 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     public static final List<String> OF_REAL_PARTS =
             List.of("kill", "kill-all", "pause", "partition-one", "primaries", "compact", "defragment");
 
-    /** It mounts file systems, so the user must ask for it. */
-    private static final String MOUNTING = "disk-full";
+    /** They mount file systems, so the user must ask for them. */
+    public static final List<String> MOUNTING = List.of("disk-full", "power-loss", "power-loss-all");
 
     /** Its checker searches through the orders of operations on all keys, and runs out of time with more clients. */
     private static final Map<String, Integer> MOST_CLIENTS = Map.of("kv", 4);
@@ -75,7 +75,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
                 nemesis != null
                         ? List.of(nemesis)
                         : ProcessWorld.provider().possibleFaults(options).stream()
-                                .filter(name -> !name.equals(MOUNTING))
+                                .filter(name -> !MOUNTING.contains(name))
                                 .toList());
     }
 

@@ -69,7 +69,7 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
     private static boolean dependsOnMachine(Finding finding) {
         return finding.verdict() instanceof Verdict.Invalid invalid
                 && switch (finding.check()) {
-                    case "start", "recovery" -> true;
+                    case "start", "recovery", "availability" -> true;
                     case "processes" -> invalid.kinds().contains(KILLED);
                     default -> invalid.kinds().contains("never ends");
                 };

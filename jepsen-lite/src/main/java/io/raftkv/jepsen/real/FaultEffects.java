@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.real;
 
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.raft.sim.Fault;
 import java.util.Collections;
@@ -27,6 +28,9 @@ final class FaultEffects {
     /** The nemeses whose slow or lossy links are in force. */
     private final Set<String> degrading = new HashSet<>();
 
+    /** The same for links between clients and servers. */
+    private final Set<String> disturbingClients = new HashSet<>();
+
     FaultEffects(ProcessNetwork network) {
         this.network = network;
     }
@@ -39,19 +43,30 @@ final class FaultEffects {
         if (step.phase() == Step.Phase.END) {
             cutting.remove(step.nemesis());
             degrading.remove(step.nemesis());
-        } else if (!(step.fault() instanceof Fault.Restart)) {
+            disturbingClients.remove(step.nemesis());
+        } else if (counts(step)) {
             effects.computeIfAbsent(step.nemesis(), name -> new CopyOnWriteArrayList<>())
                     .add(false);
         }
+        List<Boolean> own = effects.getOrDefault(step.nemesis(), List.of());
+        int index = own.size() - 1; // a hit may be reported after the next step
         injection.accept(nemesis -> {
             if (isCut) {
                 cutting.add(nemesis);
             } else if (isOfLinks) {
                 degrading.add(nemesis);
-            } else if (nemesis.equals(step.nemesis()) && !(step.fault() instanceof Fault.Restart)) {
-                hit(nemesis);
+            } else if (step.fault() instanceof Fault.ClientLinks) {
+                disturbingClients.add(nemesis);
+            } else if (nemesis.equals(step.nemesis()) && counts(step) && index >= 0) {
+                own.set(index, true);
             }
         });
+    }
+
+    /** False for steps that only prepare a fault or repair it. */
+    private static boolean counts(Step step) {
+        return !(step.fault() instanceof Fault.Restart)
+                && !(step.fault() instanceof Fault.Kill && SystemNemeses.DAMAGING.contains(step.nemesis()));
     }
 
     /** A fault of the network counts only if it meets traffic. Must be called before the last one is healed. */
@@ -61,6 +76,9 @@ final class FaultEffects {
         }
         if (network.hasDegraded()) {
             degrading.forEach(this::hit);
+        }
+        if (network.hasDisturbedClients()) {
+            disturbingClients.forEach(this::hit);
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.real;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.os.ClockControl;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +63,8 @@ public final class ProcessNemesis {
         }
         return switch (fault) {
             case Fault.OfKeyspaces any -> "faults of keyspaces need --world sim";
-            case Fault.PowerLoss loss -> "a killed process loses none of its writes: use kill, or --world sim";
+            case Fault.PowerLoss loss -> LoopDisks.whyImpossible(fault);
+            case Fault.DiskFull full -> LoopDisks.whyImpossible(fault);
             case Fault.Links(var conditions) -> network.objection(conditions);
             case Fault.OneLink(var link, var conditions) -> network.objection(conditions);
             case Fault.ClockDrift drift -> clocks.objection();
@@ -85,10 +88,13 @@ public final class ProcessNemesis {
     public void inject(Step step, Consumer<String> onHit) {
         for (Step due : active.apply(step)) {
             Runnable hit = due.canStrike() ? () -> onHit.accept(due.nemesis()) : () -> {};
-            if (inject(due.fault(), hit)) {
+            if (due.isAction()) {
+                own.perform(due, hit);
+            } else if (inject(due.fault(), hit)) {
                 hit.run();
             }
         }
+        own.afterStep(active);
     }
 
     /** Returns whether the fault hit anything. A fault that hits only later runs {@code onLateHit} then. */
@@ -169,6 +175,17 @@ public final class ProcessNemesis {
         boolean isHit = false;
         for (long id : target.in(servers)) {
             isHit |= what.test(id);
+        }
+        return isHit;
+    }
+
+    /** Kills all servers of a target before the first disk loses power. Returns whether that took effect at one that was running. */
+    public static boolean cutPower(ServerProcesses servers, Target target, LoopDisks disks) {
+        var wasRunning = new TreeMap<Long, Boolean>();
+        target.in(servers).forEach(id -> wasRunning.put(id, servers.kill(id)));
+        boolean isHit = false;
+        for (var server : wasRunning.entrySet()) {
+            isHit |= disks.cutPower(servers.place(server.getKey()).directory()) && server.getValue();
         }
         return isHit;
     }

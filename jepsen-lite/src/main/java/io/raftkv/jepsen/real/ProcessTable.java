@@ -33,6 +33,7 @@ public final class ProcessTable implements AutoCloseable {
     private final ExitRule exitRule;
     private final Map<Long, List<TestedProcess>> running = new ConcurrentSkipListMap<>();
     private final Set<Long> paused = ConcurrentHashMap.newKeySet();
+    private final Set<Long> stopping = new HashSet<>();
     private final List<String> crashes = new ArrayList<>();
     private final SharedMemory sharedMemory = new SharedMemory();
     private final Set<String> kinds = new HashSet<>();
@@ -64,6 +65,14 @@ public final class ProcessTable implements AutoCloseable {
     /** The processes of a server; none if it does not run. */
     public List<TestedProcess> processesOf(long id) {
         return running.getOrDefault(id, List.of());
+    }
+
+    /** Returns the processes of a server, which may then end one by one. It counts as running until {@link #kill}. */
+    public synchronized List<TestedProcess> beginStop(long id) {
+        if (isRunning(id)) {
+            stopping.add(id);
+        }
+        return processesOf(id);
     }
 
     /** Returns whether the server was running. */
@@ -115,7 +124,7 @@ public final class ProcessTable implements AutoCloseable {
 
     private void recordExits() {
         running.forEach((id, processes) -> processes.stream()
-                .filter(process -> !process.isAlive())
+                .filter(process -> !process.isAlive() && !stopping.contains(id))
                 .findFirst()
                 .ifPresent(ended -> recordExit(id, ended)));
     }
@@ -131,6 +140,7 @@ public final class ProcessTable implements AutoCloseable {
     private void stop(long id) {
         List<TestedProcess> processes = processesOf(id);
         running.remove(id);
+        stopping.remove(id);
         paused.remove(id);
         processes.forEach(sharedMemory::note);
         processes.forEach(TestedProcess::kill);

@@ -92,7 +92,8 @@ public final class RealRun implements World, Retelling {
     /** Why a schedule is impossible with these servers; empty if it is possible. */
     public Optional<String> whyImpossible(Schedule schedule) {
         for (Step step : schedule.steps()) {
-            String reason = nemesis.objection(step.fault());
+            String reason =
+                    step.isAction() ? target.faults().whyImpossible(step.nemesis()) : nemesis.objection(step.fault());
             if (!reason.isEmpty()) {
                 return Optional.of(step.nemesis() + " cannot be done here: " + reason);
             }
@@ -140,7 +141,7 @@ public final class RealRun implements World, Retelling {
             nemesis.clocksAfter(step.fault())
                     .forEach(reading -> context.recorder().observed("clock", reading));
         } catch (RuntimeException broken) {
-            timer.failed("the fault '" + step.fault().text() + "' could not be injected: " + broken.getMessage());
+            timer.failed("the fault '" + step.faultText() + "' could not be injected: " + broken.getMessage());
         }
     }
 

@@ -26,7 +26,10 @@ public record RunContext(Plan plan, TempDirectory temp, RunTimer timer, Recorder
      */
     public Duration retransmissionDelay() {
         return plan.schedule().steps().stream()
-                .filter(step -> step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping)
+                .filter(step -> step.fault() instanceof Fault.Partition
+                        || step.fault() instanceof Fault.Flapping
+                        || step.fault() instanceof Fault.Links
+                        || step.fault() instanceof Fault.OneLink)
                 .map(step -> plan.spec().time().minus(step.at()))
                 .max(Comparator.naturalOrder())
                 .map(span -> Collections.min(List.of(span, MAX_RETRANSMISSION)))

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.real;
 
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.raft.sim.Fault;
 
 /** The faults that depend on the kind of server, because they need its API or its files. */
@@ -9,6 +11,19 @@ public interface TargetFaults {
 
     /** Returns whether the fault hit anything. A fault that hits only later runs {@code onLateHit} then. */
     boolean inject(Fault fault, Runnable onLateHit);
+
+    /** Why the {@linkplain Step#isAction actions} of a nemesis are impossible; empty if they are possible. */
+    default String whyImpossible(String nemesis) {
+        return "it needs --system";
+    }
+
+    /** Begins an action that is possible. {@code onHit} runs when it has taken effect, perhaps later and on another thread. */
+    default void perform(Step action, Runnable onHit) {
+        throw new IllegalStateException("impossible: " + action);
+    }
+
+    /** Called on the thread of the faults after each step, with the faults that are then in force. */
+    default void afterStep(ActiveFaults active) {}
 
     void healAll();
 }

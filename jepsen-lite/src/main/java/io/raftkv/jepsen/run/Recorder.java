@@ -71,8 +71,7 @@ public final class Recorder {
 
     /** Records the start or the end of a fault. */
     public void fault(Step step) {
-        Map<String, String> value =
-                Map.of("phase", step.phase().toString(), "fault", step.fault().text());
+        Map<String, String> value = Map.of("phase", step.phase().toString(), "fault", step.faultText());
         add(new Event(clock.getAsLong(), Event.NEMESIS, EventType.INFO, step.nemesis(), null, value, null));
     }
 

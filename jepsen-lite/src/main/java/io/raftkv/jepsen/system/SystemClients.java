@@ -17,7 +17,6 @@ import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,7 +65,7 @@ final class SystemClients {
         if (world.connector() != null) {
             return world.connector().connect(machines.forClient(server));
         }
-        TestedProcess process = machines.start(world.system().client(), server, false, Map.of(), false);
+        TestedProcess process = machines.startClient(server);
         clientLog.follow(process.process().getErrorStream(), "of " + server.name() + ": ", line -> {});
         return new ClientProgram(process);
     }

@@ -72,8 +72,10 @@ final class SystemExport {
     /** The arguments of all commands and their parts, such as the file in {@code --config=FILE} or in the script of a shell. */
     private static List<String> wordsOf(SystemDescription system) {
         return Stream.of(
-                        system.processes().values().stream(),
-                        Stream.of(system.setup(), system.bootstrap(), system.client(), system.version()),
+                        system.allCommands().flatMap(SystemDescription.Commands::processes),
+                        system.allCommands().flatMap(commands -> Stream.of(commands.setup(), commands.stop())),
+                        system.customFaults().values().stream().flatMap(fault -> Stream.of(fault.begin(), fault.end())),
+                        Stream.of(system.bootstrap(), system.client(), system.version()),
                         Stream.of(system.ready(), system.leader())
                                 .filter(Objects::nonNull)
                                 .map(SystemDescription.Probe::command))

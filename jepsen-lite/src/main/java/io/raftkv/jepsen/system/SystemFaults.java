@@ -1,43 +1,180 @@
 package io.raftkv.jepsen.system;
 
-import io.raftkv.jepsen.real.ProcessNemesis;
+import static io.raftkv.jepsen.real.ProcessNemesis.done;
+import static io.raftkv.jepsen.real.ProcessNemesis.each;
+import static java.util.Objects.requireNonNull;
+
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
+import io.raftkv.jepsen.os.LoopDisks;
+import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.StoredFiles;
+import io.raftkv.jepsen.os.StoredFiles.Damage;
+import io.raftkv.jepsen.real.RunContext;
 import io.raftkv.jepsen.real.TargetFaults;
+import io.raftkv.jepsen.run.ActiveFaults;
+import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.system.SystemServers.Impairment;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
-/** The faults that are possible with any described system. */
-record SystemFaults(SystemDescription system) implements TargetFaults {
+/** Says which faults a described system can get, and injects those of its disks. For the thread of the faults. */
+final class SystemFaults implements TargetFaults {
+
+    private final SystemWorld world;
+    private final SystemServers servers;
+    private final LoopDisks disks;
+    private final OperatorFaults operator;
+    private final MajorityMonitor monitor;
+    private final Recorder recorder;
+    private final RandomGenerator random;
+    private final Map<Long, StoredFiles> files = new HashMap<>();
+
+    SystemFaults(
+            SystemWorld world,
+            RunContext run,
+            SystemServers servers,
+            LoopDisks disks,
+            OperatorFaults operator,
+            MajorityMonitor monitor) {
+        this.world = world;
+        this.servers = servers;
+        this.disks = disks;
+        this.operator = operator;
+        this.monitor = monitor;
+        this.recorder = run.recorder();
+        this.random = new SplittableRandom(run.plan().spec().seed());
+    }
+
+    /** Must be called before the clients begin. Damage hits the files that change afterwards, because these hold the clients' data. */
+    void noteFiles() {
+        servers.ids()
+                .forEach(id -> files.put(id, new StoredFiles(servers.place(id).directory())));
+    }
 
     @Override
     public String objection(Fault fault) {
         return switch (fault) {
             case Fault.Partition(var kind, var order)
-            when kind == PartitionKind.PRIMARIES && system.leader() == null ->
-                "the tester must know who leads: add leader to " + system.file();
-            case Fault.Partition partition -> "";
-            case Fault.Flapping flaps -> "";
-            case Fault.HealNetwork heal -> "";
-            case Fault.Links links -> "";
-            case Fault.OneLink link -> "";
-            case Fault.Kill kill -> "";
-            case Fault.Restart restart -> "";
-            case Fault.Pause pause -> "";
-            case Fault.Resume resume -> "";
-            case Fault.HealClock heal -> "";
+            when kind == PartitionKind.PRIMARIES && world.system().leader() == null ->
+                "the tester must know who leads: add leader to "
+                        + world.system().file();
+            case Fault.DiskCorrupt corrupt -> whyImpossible("disk-corrupt");
+            case Fault.ClientLinks links -> whyImpossible("client-partition");
+            case Fault.HealClients heal -> "";
             default ->
-                ProcessNemesis.isOfClocks(fault)
-                        ? ""
-                        : "a described system gets only partitions, slow or lossy links, kills, pauses, restarts and faults of clocks";
+                needsApi(fault)
+                        ? "the tester does not know the API of a described system: add a command for it to custom-faults"
+                        : "";
         };
+    }
+
+    private static boolean needsApi(Fault fault) {
+        return fault instanceof Fault.OfService
+                || fault instanceof Fault.Members
+                || fault instanceof Fault.TransferLeadership
+                || fault instanceof Fault.SnapshotNow;
+    }
+
+    @Override
+    public String whyImpossible(String nemesis) {
+        return world.whyImpossible(nemesis, servers.ids().size());
     }
 
     @Override
     public boolean inject(Fault fault, Runnable onLateHit) {
-        throw new IllegalStateException("objected to: " + fault.text());
+        return switch (fault) {
+            case Fault.PowerLoss(var target) -> servers.cutPower(target);
+            case Fault.DiskFull(var target, var free) -> each(servers, target, id -> fill(id, free));
+            case Fault.HealDisk(var target) -> each(servers, target, id -> done(() -> free(id)));
+            case Fault.DiskCorrupt(var target, var prefix) ->
+                each(
+                        servers,
+                        target,
+                        id -> damage(id, Damage.BIT_FLIP, filesOf(id).last(prefix)));
+            case Fault.Rebuild rebuild -> false; // a server that refuses its files stays down
+            default -> throw new IllegalStateException("impossible: " + fault.text());
+        };
+    }
+
+    @Override
+    public void perform(Step action, Runnable onHit) {
+        if (!action.nemesis().equals(SystemNemeses.DISK_TRUNCATE)) {
+            operator.perform(action, onHit);
+        } else if (each(servers, action.actionTarget(), id -> damage(id, Damage.TRUNCATION, Optional.empty()))) {
+            onHit.run();
+        }
+    }
+
+    private StoredFiles filesOf(long id) {
+        return requireNonNull(files.get(id));
+    }
+
+    private boolean fill(long id, long freeBytes) {
+        boolean isUsed = servers.table().isRunning(id) && !filesOf(id).changed().isEmpty();
+        servers.impair(id, Impairment.DISK_FULL);
+        return disks.fill(servers.place(id).directory(), freeBytes) && isUsed;
+    }
+
+    private void free(long id) {
+        disks.free(servers.place(id).directory());
+        servers.repair(id, Impairment.DISK_FULL);
+    }
+
+    /** The tester cannot see whether a server has repaired a file, so only a minority is ever damaged in one run. */
+    private boolean damage(long id, Damage damage, Optional<Path> named) {
+        long damaged = servers.ids().stream()
+                .filter(other -> other == id || servers.isDamaged(other))
+                .count();
+        if (2 * damaged >= servers.ids().size() || servers.table().isRunning(id)) {
+            return false;
+        }
+        ServerLocation server = servers.place(id);
+        for (Path file : named.map(List::of).orElseGet(() -> candidates(server))) {
+            OptionalLong offset = StoredFiles.damage(file, damage, random);
+            if (offset.isPresent()) {
+                servers.impair(id, Impairment.DAMAGED);
+                String text = server.name() + "/" + server.directory().relativize(file)
+                        + (damage == Damage.BIT_FLIP ? " has a flipped bit in byte " : " is cut off at byte ")
+                        + offset.getAsLong();
+                recorder.observed("damage", text);
+                servers.log(id).add("damage: " + text);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** In random order, but those of the data directory first. Hidden files include those of {@link LoopDisks}. */
+    private List<Path> candidates(ServerLocation server) {
+        var changed = new ArrayList<>(filesOf(server.id()).changed());
+        changed.removeIf(file -> file.getFileName().toString().startsWith(".") || !Files.isWritable(file));
+        Collections.shuffle(changed, random);
+        changed.sort(Comparator.comparing(file -> !file.startsWith(server.data())));
+        return changed;
+    }
+
+    @Override
+    public void afterStep(ActiveFaults active) {
+        monitor.update(active);
     }
 
     @Override
     public void healAll() {
-        // All possible faults are those of ProcessNemesis.
+        monitor.stop();
+        servers.ids().forEach(this::free);
+        operator.healAll();
     }
 }

@@ -5,7 +5,11 @@ import io.raftkv.client.ctl.apply.YamlValue;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.system.SystemDescription.Commands;
+import io.raftkv.jepsen.system.SystemDescription.CustomFault;
 import io.raftkv.jepsen.system.SystemDescription.Peers;
 import io.raftkv.jepsen.system.SystemDescription.Probe;
 import java.net.InetSocketAddress;
@@ -19,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -50,20 +55,31 @@ public final class SystemFile {
             Nemeses.PAUSE_PRIMARIES,
             "restart",
             "rolling-restart",
-            "kill-all");
+            "kill-all",
+            "power-loss",
+            "power-loss-all");
 
     /** The faults that need libfaketime. */
     public static final List<String> CLOCK_FAULTS =
             List.of("clock-jump", "clock-drift", "clock-freeze", "clock-strobe");
 
-    /** The faults that need proxies between the servers. */
+    /** The faults that make links slow or lossy in any network. */
     public static final List<String> LINK_FAULTS = List.of("slow-link", "lossy-link", "throttle");
 
+    /** The faults of links that need namespaces. */
+    static final List<String> PACKET_FAULTS =
+            List.of("late-messages", "reorder", "duplicate", "client-partition", "client-slow-link");
+
     /** Faults that no described system can get. A file that lists them stays usable for runs that choose their own faults. */
-    public static final List<String> IMPOSSIBLE_FAULTS = List.of("late-messages", "backlog");
+    public static final List<String> IMPOSSIBLE_FAULTS = List.of("backlog");
 
     private static final List<String> POSSIBLE_FAULTS = Stream.of(
-                    USUAL_FAULTS, CLOCK_FAULTS, LINK_FAULTS, List.of("none"))
+                    USUAL_FAULTS,
+                    CLOCK_FAULTS,
+                    LINK_FAULTS,
+                    PACKET_FAULTS,
+                    SystemNemeses.ALL.stream().map(Nemesis::name).toList(),
+                    List.of("disk-corrupt", "disk-full", "none"))
             .flatMap(List::stream)
             .toList();
 
@@ -92,6 +108,12 @@ public final class SystemFile {
                         "env",
                         "files",
                         "setup",
+                        "first-start",
+                        "upgrade",
+                        "stop",
+                        "overrides",
+                        "start-order",
+                        "non-root",
                         "ready",
                         "bootstrap",
                         "leader",
@@ -102,6 +124,8 @@ public final class SystemFile {
                         "consistency",
                         "faults",
                         "fault-interval",
+                        "custom-faults",
+                        "writes-resume-within",
                         "proxies");
         this.ports = ports(fields.required("ports"));
         this.peers = new Peers(
@@ -144,7 +168,9 @@ public final class SystemFile {
 
     private SystemDescription description() {
         or("peers", each -> checked(each, () -> trial.text("${peers}")), "");
-        YamlValue start = fields.required("start");
+        Commands commands = commands(
+                fields, new Commands(List.of(), Map.of(), processes(fields.required("start")), Map.of(), List.of()));
+        Map<String, CustomFault> custom = or("custom-faults", this::customFaults, Map.of());
         String workload = oneOf(fields.required("workload"), WORKLOADS);
         return new SystemDescription(
                 path,
@@ -153,8 +179,10 @@ public final class SystemFile {
                 peers,
                 or("env", all -> named(all, this::template), Map.of()),
                 or("files", all -> named(all, this::template), Map.of()),
-                or("setup", this::command, List.of()),
-                start.isMapping() ? named(start, this::command) : Map.of("", command(start)),
+                commands,
+                or("overrides", all -> overrides(all, commands), Map.of()),
+                or("start-order", this::startOrder, List.of()),
+                or("non-root", YamlValue::truth, false),
                 fields.optional("ready", ready -> probe(ready, "command", "prints", "logs")),
                 or("bootstrap", this::command, List.of()),
                 fields.optional("leader", leader -> probe(leader, "command", "prints")),
@@ -163,13 +191,120 @@ public final class SystemFile {
                 or("timeout", SystemFile::time, Duration.ofSeconds(2)),
                 workload,
                 or("consistency", claim -> consistency(claim, workload), ConsistencyModel.STRICT_SERIALIZABLE),
-                or("faults", this::faults, List.of()),
+                or("faults", all -> faults(all, custom.keySet()), List.of()),
                 or("fault-interval", SystemFile::time, Duration.ofSeconds(5)),
+                custom,
+                fields.optional("writes-resume-within", SystemFile::time),
                 or("proxies", YamlValue::truth, false));
     }
 
     private <T> T or(String field, Function<YamlValue, T> read, T usual) {
-        return fields.all().containsKey(field) ? read.apply(fields.required(field)) : usual;
+        return or(fields, field, read, usual);
+    }
+
+    private static <T> T or(YamlValue.Fields owner, String field, Function<YamlValue, T> read, T usual) {
+        return owner.all().containsKey(field) ? read.apply(owner.required(field)) : usual;
+    }
+
+    private Commands commands(YamlValue.Fields owner, Commands usual) {
+        return new Commands(
+                or(owner, "setup", this::command, usual.setup()),
+                or(owner, "first-start", this::processes, usual.firstStart()),
+                or(owner, "start", this::processes, usual.start()),
+                or(owner, "upgrade", this::processes, usual.upgrade()),
+                or(owner, "stop", this::stop, usual.stop()));
+    }
+
+    private Map<String, List<String>> processes(YamlValue start) {
+        return start.isMapping() ? named(start, this::command) : Map.of("", command(start));
+    }
+
+    private List<String> stop(YamlValue value) {
+        String word = value.isList() ? "" : value.text().strip().toUpperCase(Locale.ROOT);
+        String signal = word.startsWith("SIG") ? word : "SIG" + word;
+        if (Commands.SIGNALS.contains(signal)) {
+            return List.of(signal);
+        } else if (word.matches("SIG[A-Z]{3,5}|-?\\d+")) {
+            throw value.wrong("must be a command or one of " + String.join(", ", Commands.SIGNALS) + ", not '"
+                    + value.text() + "'");
+        }
+        return command(value);
+    }
+
+    private Map<Long, Commands> overrides(YamlValue all, Commands usual) {
+        var overrides = new TreeMap<Long, Commands>();
+        all.entries().forEach((names, value) -> {
+            Commands own = commands(value.fields("setup", "first-start", "start", "upgrade", "stop"), usual);
+            for (long server : servers(names, value)) {
+                if (overrides.put(server, own) != null) {
+                    throw value.wrong("names n" + server + " a second time: keep one");
+                }
+            }
+        });
+        return overrides;
+    }
+
+    private List<Long> startOrder(YamlValue all) {
+        if (!fields.all().containsKey("ready")) {
+            throw all.wrong("needs ready, which says when the next server can start: add it");
+        }
+        return itemsOf(all).stream()
+                .flatMap(item -> servers(item.word(), item).stream())
+                .distinct()
+                .toList();
+    }
+
+    private static List<YamlValue> itemsOf(YamlValue value) {
+        return value.isList() ? value.list() : List.of(value);
+    }
+
+    /** The numbers in a text such as {@code n2, n3}. */
+    private List<Long> servers(String names, YamlValue place) {
+        var numbers = new ArrayList<Long>();
+        for (String name : names.strip().split("[\\s,]+", -1)) {
+            if (!name.matches("n[1-" + trial.servers() + "]")) {
+                throw place.wrong("names '" + name + "', but the servers are n1 to n" + trial.servers());
+            }
+            numbers.add(Long.parseLong(name.substring(1)));
+        }
+        return numbers;
+    }
+
+    private Map<String, CustomFault> customFaults(YamlValue all) {
+        var faults = new LinkedHashMap<String, CustomFault>();
+        named(all, value -> value)
+                .forEach((name, value) -> faults.put(SystemNemeses.CUSTOM + name, customFault(name, value)));
+        return faults;
+    }
+
+    private CustomFault customFault(String name, YamlValue value) {
+        if (POSSIBLE_FAULTS.contains(name)) {
+            throw value.wrong("has the name of a built-in fault: choose another one");
+        } else if (!value.isMapping()) {
+            return new CustomFault(command(value), List.of(), CustomFault.Role.ANY, CustomFault.Effect.KEEP);
+        }
+        var parts = value.fields("begin", "end", "at", "server");
+        CustomFault.Role role =
+                or(parts, "at", at -> constant(at, List.of(CustomFault.Role.values())), CustomFault.Role.ANY);
+        if (role != CustomFault.Role.ANY && !fields.all().containsKey("leader")) {
+            throw parts.required("at").wrong("needs to know who leads: add leader");
+        }
+        return new CustomFault(
+                command(parts.required("begin")),
+                or(parts, "end", this::command, List.of()),
+                role,
+                or(
+                        parts,
+                        "server",
+                        effect -> constant(effect, List.of(CustomFault.Effect.values())),
+                        CustomFault.Effect.KEEP));
+    }
+
+    private static <E extends Enum<E>> E constant(YamlValue value, List<E> known) {
+        var names = known.stream()
+                .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .toList();
+        return known.get(names.indexOf(oneOf(value, names)));
     }
 
     private static <T> Map<String, T> named(YamlValue all, Function<YamlValue, T> read) {
@@ -224,29 +359,35 @@ public final class SystemFile {
         return text;
     }
 
-    /** Only transactions have a choice. For the others, a claim that the workload does not check is refused. */
+    /** Only transactions and registers have a choice. For the others, a claim that the workload does not check is refused. */
     private static ConsistencyModel consistency(YamlValue claim, String workload) {
         if (workload.startsWith("txn-")) {
-            var names = Stream.of(ConsistencyModel.values())
-                    .map(model -> model.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                    .toList();
-            return NodeProgram.parse(ConsistencyModel.class, "consistency", oneOf(claim, names));
+            return constant(
+                    claim,
+                    Stream.of(ConsistencyModel.values())
+                            .filter(model -> model != ConsistencyModel.SEQUENTIAL)
+                            .toList());
+        } else if (workload.equals("lin-kv") && claim.text().strip().equalsIgnoreCase("sequential")) {
+            return ConsistencyModel.SEQUENTIAL;
         }
         String checked =
                 workload.equals("lin-kv") ? "linearizable" : workload.equals("unique-ids") ? "unique" : "eventual";
         if (!claim.text().strip().equalsIgnoreCase(checked)) {
             throw claim.wrong("is '" + claim.text() + "', but the workload " + workload + " checks '" + checked
+                    + (workload.equals("lin-kv") ? "' or 'sequential" : "")
                     + "': write that, or choose another workload");
         }
         return ConsistencyModel.STRICT_SERIALIZABLE;
     }
 
-    private List<String> faults(YamlValue all) {
+    private List<String> faults(YamlValue all, Set<String> custom) {
         var names = new ArrayList<String>();
-        for (YamlValue item : all.isList() ? all.list() : List.of(all)) {
-            for (String name : item.word().strip().split("[\\s,+]+", -1)) {
-                if (!POSSIBLE_FAULTS.contains(name) && !IMPOSSIBLE_FAULTS.contains(name)) {
-                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", POSSIBLE_FAULTS));
+        for (YamlValue item : itemsOf(all)) {
+            for (String word : item.word().strip().split("[\\s,+]+", -1)) {
+                String name = custom.contains(SystemNemeses.CUSTOM + word) ? SystemNemeses.CUSTOM + word : word;
+                if (!custom.contains(name) && !POSSIBLE_FAULTS.contains(name) && !IMPOSSIBLE_FAULTS.contains(name)) {
+                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", POSSIBLE_FAULTS)
+                            + ", or a name from custom-faults");
                 } else if (name.equals("primaries") && !fields.all().containsKey("leader")) {
                     throw item.wrong("has primaries, for which the tester must know who leads: add leader");
                 }

@@ -5,13 +5,16 @@ import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.jepsen.os.FreePorts;
 import io.raftkv.jepsen.os.Launch;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.Shell;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.os.TimedLog;
 import io.raftkv.jepsen.os.Watchdog;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
+import io.raftkv.jepsen.run.Plan;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -33,6 +36,9 @@ final class SystemMachines {
         }
     }
 
+    /** The server sees itself and its files as those of nobody. That satisfies programs that refuse root, but protects nothing. */
+    private static final List<String> AS_NOBODY = List.of("unshare", "--user", "--map-user=65534", "--map-group=65534");
+
     private final SystemDescription system;
     private final List<String> portNames;
     private final List<ServerLocation> places = new ArrayList<>();
@@ -42,8 +48,10 @@ final class SystemMachines {
 
     private final ProcessNetwork network;
     private final Watchdog watchdog;
+    private final LoopDisks disks;
 
-    SystemMachines(SystemDescription system, int servers, NetworkKind kind, TempDirectory temp) {
+    SystemMachines(SystemDescription system, Plan plan, NetworkKind kind, TempDirectory temp) {
+        int servers = plan.spec().nodes();
         this.system = system;
         this.watchdog = new Watchdog(temp);
         this.portNames = List.copyOf(system.ports().keySet());
@@ -51,9 +59,11 @@ final class SystemMachines {
             places.add(new ServerLocation(
                     id, ServerLocation.LOOPBACK, 0, 0, temp.path().resolve("n" + id)));
         }
+        this.disks = LoopDisks.forSchedule(
+                plan.schedule(), places.stream().map(ServerLocation::name).toList(), temp);
         if (kind == NetworkKind.NAMESPACES) {
             places.forEach(place -> ports.addAll(system.ports().values()));
-            this.network = new NamespaceNetwork(places, temp);
+            this.network = new NamespaceNetwork(places, plan.schedule(), temp);
         } else {
             ports.addAll(FreePorts.pick(servers * portNames.size(), temp));
             this.network = new ProxyNetwork(places, temp.path());
@@ -67,6 +77,10 @@ final class SystemMachines {
 
     ProcessNetwork network() {
         return network;
+    }
+
+    LoopDisks disks() {
+        return disks;
     }
 
     Watchdog watchdog() {
@@ -96,26 +110,33 @@ final class SystemMachines {
                 });
     }
 
-    /** Starts a command of the description for a server, on its machine or beside the clients. */
-    TestedProcess start(
-            List<String> command,
-            ServerLocation server,
-            boolean isOnServer,
-            Map<String, String> more,
-            boolean joinsOutput) {
+    /** Starts a command of the description for a server, on its machine or where no fault applies. Both its outputs are joined. */
+    TestedProcess start(List<String> command, ServerLocation server, boolean isOnServer, Map<String, String> more) {
+        return watched(network.at(isOnServer ? server : null, launch(command, server, isOnServer, more)), true);
+    }
+
+    TestedProcess startClient(ServerLocation server) {
+        return watched(network.atClients(launch(system.client(), server, false, Map.of())), false);
+    }
+
+    private Launch launch(List<String> command, ServerLocation server, boolean isOnServer, Map<String, String> more) {
         Placeholders values = placeholders(server, isOnServer);
         var environment = new HashMap<>(more);
         system.environment().forEach((name, value) -> environment.put(name, values.text(value)));
-        var launch = new Launch(values.command(command), environment, system.directory(), false);
-        var process = TestedProcess.start(
-                network.at(isOnServer ? server : null, launch), builder -> builder.redirectErrorStream(joinsOutput));
+        var words = new ArrayList<>(system.avoidsRoot() && Shell.isRootOnLinux() ? AS_NOBODY : List.of());
+        words.addAll(values.command(command));
+        return new Launch(words, environment, system.directory(), false);
+    }
+
+    private TestedProcess watched(Launch launch, boolean joinsOutput) {
+        var process = TestedProcess.start(launch, builder -> builder.redirectErrorStream(joinsOutput));
         watchdog.watch(process);
         return process;
     }
 
     /** Runs such a command without input, and kills it after a limit. */
     Exit run(List<String> command, ServerLocation server, boolean isOnServer, Duration limit) {
-        TestedProcess started = start(command, server, isOnServer, Map.of(), true);
+        TestedProcess started = start(command, server, isOnServer, Map.of());
         var log = new TimedLog();
         var output = new ConcurrentLinkedQueue<String>();
         var characters = new AtomicLong();
@@ -149,7 +170,7 @@ final class SystemMachines {
 
             @Override
             public InetSocketAddress address(String port) {
-                return network.testerAddress(server, port(server, port));
+                return network.addressForClients(server, port(server, port));
             }
 
             @Override

@@ -76,6 +76,8 @@ final class SystemRecovery {
     void checkRecovery(List<Finding> findings) {
         run.progress()
                 .accept("everything is healed; waiting for the final reads, " + toServe.toSeconds() + " s at most");
+        // A damaged server need not start, but if it does, the final reads must reach it.
+        Poll.until(TO_CONVERGE, () -> unreadyDamaged().stream().noneMatch(servers.table()::isRunning));
         String failure = Poll.untilPasses(toServe, this::whyNotServing, run.progress());
         Verdict verdict = failure.isEmpty() ? converge(findings) : notRecovered(failure);
         findings.addFirst(new Finding("recovery", verdict));
@@ -84,9 +86,23 @@ final class SystemRecovery {
                 .ifPresent(answers -> findings.add(new Finding(SystemWorld.ANSWERS, answers)));
     }
 
-    private String whyNotServing() {
-        servers.ids().forEach(servers::restart);
+    private List<Long> unreadyDamaged() {
         return servers.ids().stream()
+                .filter(id -> servers.isDamaged(id) && !servers.whyNotReady(id).isEmpty())
+                .toList();
+    }
+
+    private List<Long> intact() {
+        return servers.ids().stream().filter(id -> !servers.isDamaged(id)).toList();
+    }
+
+    private boolean isIntact(String name) {
+        return intact().stream().anyMatch(id -> servers.place(id).name().equals(name));
+    }
+
+    private String whyNotServing() {
+        intact().forEach(servers::restart);
+        return intact().stream()
                 .map(servers::whyNotReady)
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
@@ -100,7 +116,9 @@ final class SystemRecovery {
         for (int round = 0; ; round++) {
             String silence = workload.converges() ? confirm() : "";
             var data = ReadBack.of(workload, check(), history(), answering);
-            List<String> absent = ReadBack.absentServers(history().events(), answering);
+List<String> absent = ReadBack.absentServers(history().events(), answering).stream()
+                    .filter(this::isIntact)
+                    .toList();
             boolean awaitsServer = data.isGood() && !absent.isEmpty();
             Duration limit = absent.isEmpty() ? toConverge : toServe;
             Duration waited = Duration.ofNanos(run.timer().now() - begun);
@@ -150,6 +168,9 @@ final class SystemRecovery {
 
     /** If writes never worked, the client is the likely cause, and the faults are not. */
     private Verdict notRecovered(String failure) {
+        if (!unreadyDamaged().isEmpty()) {
+            return new Verdict.Unknown("a damaged server has refused to start, as it may, and without it " + failure);
+        }
         return !NodeRequest.hasWritten(history()) && failure.startsWith(NO_WRITE)
                 ? new Verdict.Unknown("before and after the faults, " + failure + "; see logs/clients.log")
                 : new Verdict.Invalid(toServe.toSeconds() + " s after the last fault was healed, " + failure);

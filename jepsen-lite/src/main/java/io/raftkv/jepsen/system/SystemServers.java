@@ -5,23 +5,28 @@ import static java.util.Objects.requireNonNull;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.os.TimedLog;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.real.ProcessNemesis;
 import io.raftkv.jepsen.real.ProcessTable;
 import io.raftkv.jepsen.real.ServerProcesses;
+import io.raftkv.jepsen.system.SystemDescription.Commands;
 import io.raftkv.jepsen.system.SystemDescription.Probe;
+import io.raftkv.raft.sim.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -36,8 +41,19 @@ final class SystemServers implements ServerProcesses {
     /** The time in which readers get their last answers before a pause, and send their next requests before its end. */
     private static final Duration FOR_READERS = Duration.ofMillis(150);
 
-    /** One start of a server. */
-    private record Incarnation(List<Thread> readers, AtomicBoolean hasLoggedReady) {}
+    /** How long a server may take to stop gracefully. */
+    private static final Duration TO_STOP = Poll.LIMIT.dividedBy(2);
+
+    /** One start of a server. If it {@code mayExit}, a fault has given it a reason. */
+    private record Incarnation(
+            List<Thread> readers, AtomicBoolean hasLoggedReady, AtomicBoolean wasReady, AtomicBoolean mayExit) {}
+
+    /** A state in which a server may exit or refuse to start. */
+    enum Impairment {
+        DAMAGED,
+        DISK_FULL,
+        REJOINING
+    }
 
     private final SystemDescription system;
     private final SystemMachines machines;
@@ -48,6 +64,9 @@ final class SystemServers implements ServerProcesses {
     private final Map<Long, TimedLog> logs = new TreeMap<>();
     private final Map<Long, Incarnation> latest = new ConcurrentHashMap<>();
     private final ProcessTable table = new ProcessTable(this::crashOf);
+    private final Set<Map.Entry<Long, Impairment>> impairments = ConcurrentHashMap.newKeySet();
+    private final Set<Long> upgraded = ConcurrentHashMap.newKeySet();
+    private final Set<Long> reserved = ConcurrentHashMap.newKeySet();
     private long outages;
     private volatile long outage;
 
@@ -68,7 +87,7 @@ final class SystemServers implements ServerProcesses {
         this.machines = machines;
         this.clocks = clocks;
         this.setsClocks = setsClocks;
-        this.random = new SplittableRandom(seed);
+        this.random = new Random(seed);
         this.onLeaders = onLeaders;
         ids().forEach(id -> logs.put(id, new TimedLog()));
     }
@@ -100,7 +119,20 @@ final class SystemServers implements ServerProcesses {
         } catch (IOException e) {
             throw new HarnessException("cannot write the files of " + server.name() + ": " + e, e);
         }
-        require("setup", system.setup(), server, true);
+        require("setup", system.commandsOf(id).setup(), server, true);
+        machines.disks().sync(server.directory());
+    }
+
+    /** Empties the data directory of a stopped server, durably. */
+    synchronized void wipe(long id) {
+        TempDirectory.delete(place(id).data());
+        place(id).in(place(id).data()).createDirectory();
+        machines.disks().sync(place(id).directory());
+    }
+
+    /** As {@link ProcessNemesis#cutPower}. No other thread can start a server while its disk is away. */
+    synchronized boolean cutPower(Target target) {
+        return ProcessNemesis.cutPower(this, target, machines.disks());
     }
 
     void bootstrap() {
@@ -109,18 +141,110 @@ final class SystemServers implements ServerProcesses {
 
     private void require(String field, List<String> command, ServerLocation server, boolean isOnServer) {
         if (!command.isEmpty()) {
-            var exit = machines.run(command, server, isOnServer, Poll.LIMIT);
-            exit.output().lines().forEach(line -> log(server.id()).add(field + ": " + line));
-            if (exit.code() != 0) {
-                throw new HarnessException(
-                        system.file() + ": " + field + " for " + server.name() + " " + exit.describe());
+            String failure = run(field, command, server, isOnServer);
+            if (!failure.isEmpty()) {
+                throw new HarnessException(system.file() + ": " + failure);
             }
         }
     }
 
+    /** Runs a command, and adds its output to the log of the server. Returns how it has failed; empty if it has not. */
+    String run(String field, List<String> command, ServerLocation server, boolean isOnServer) {
+        var exit = machines.run(command, server, isOnServer, Poll.LIMIT);
+        exit.output().lines().forEach(line -> log(server.id()).add(field + ": " + line));
+        return exit.code() == 0 ? "" : field + " for " + server.name() + " " + exit.describe();
+    }
+
+    /** Lets a server exit, and keeps other faults from starting it until {@link #release}. Returns false if it is reserved already. */
+    synchronized boolean reserve(long id) {
+        if (!reserved.add(id)) {
+            return false;
+        }
+        allowExit(id);
+        return true;
+    }
+
+    /** Ends a reservation, and starts the server. */
+    synchronized void release(long id) {
+        reserved.remove(id);
+        restart(id);
+    }
+
+    /** An earlier exit stays a crash. */
+    private void allowExit(long id) {
+        if (table.isRunning(id)) {
+            requireNonNull(latest.get(id)).mayExit().set(true);
+        }
+    }
+
+    synchronized void impair(long id, Impairment impairment) {
+        impairments.add(Map.entry(id, impairment));
+        allowExit(id);
+    }
+
+    /** A process whose disk was full may still exit, because it can notice a failed write late. */
+    synchronized void repair(long id, Impairment impairment) {
+        if (impairments.remove(Map.entry(id, impairment))
+                && impairment == Impairment.REJOINING
+                && !reserved.contains(id)) {
+            requireNonNull(latest.get(id)).mayExit().set(isImpaired(id));
+        }
+    }
+
+    boolean isDamaged(long id) {
+        return impairments.contains(Map.entry(id, Impairment.DAMAGED));
+    }
+
+    private boolean isImpaired(long id) {
+        return impairments.stream().anyMatch(each -> each.getKey() == id);
+    }
+
+    /** Whether a server has passed {@link #whyNotReady} since its last start. */
+    boolean wasReady(long id) {
+        return requireNonNull(latest.get(id)).wasReady().get();
+    }
+
+    /** The servers that run, have become ready, and are neither paused, impaired nor reserved. Does not block. */
+    List<Long> healthy() {
+        return table.active().stream()
+                .filter(id -> wasReady(id) && !isImpaired(id) && !reserved.contains(id))
+                .toList();
+    }
+
+    /** All later starts of a server use the command of {@code upgrade}. */
+    void upgrade(long id) {
+        upgraded.add(id);
+    }
+
+    /** Stops a reserved server as its description says, or else kills it. Returns whether it was running, and needed no kill. */
+    boolean stopGracefully(long id) {
+        Commands commands = system.commandsOf(id);
+        List<TestedProcess> processes = table.beginStop(id);
+        boolean hasStopped = !processes.isEmpty()
+                && (commands.stopSignal().isPresent()
+                        || run("stop", commands.stop(), place(id), true).isEmpty());
+        for (TestedProcess process : processes) {
+            hasStopped = hasStopped && process.stop(commands.stopSignal().orElse("0"), TO_STOP);
+        }
+        if (!hasStopped && !processes.isEmpty()) {
+            log(id).add("stop: killed, because it had not stopped gracefully; the limit is " + TO_STOP.toSeconds()
+                    + " s");
+        }
+        kill(id);
+        return hasStopped;
+    }
+
+    private Map<String, List<String>> nextProcesses(long id) {
+        Commands commands = system.commandsOf(id);
+        if (upgraded.contains(id)) {
+            return commands.upgrade();
+        }
+        return latest.containsKey(id) || commands.firstStart().isEmpty() ? commands.start() : commands.firstStart();
+    }
+
     @Override
     public synchronized void restart(long id) {
-        if (table.isRunning(id)) {
+        if (table.isRunning(id) || reserved.contains(id)) {
             return;
         }
         outage = 0;
@@ -128,21 +252,24 @@ final class SystemServers implements ServerProcesses {
         Probe ready = system.ready();
         String awaited =
                 ready == null ? "" : machines.placeholders(server, false).text(ready.text());
-        var started = new Incarnation(new ArrayList<>(), new AtomicBoolean());
+        Map<String, List<String>> processes = nextProcesses(id);
+        var started = new Incarnation(
+                new CopyOnWriteArrayList<>(),
+                new AtomicBoolean(),
+                new AtomicBoolean(),
+                new AtomicBoolean(isImpaired(id)));
         latest.put(id, started);
         Map<String, String> environment = setsClocks ? clocks.environment(server) : Map.of();
-        system.processes()
-                .forEach((name, command) -> table.start(id, () -> {
-                    TestedProcess process = machines.start(command, server, true, environment, true);
+        processes.forEach((name, command) -> table.start(id, () -> {
+            TestedProcess process = machines.start(command, server, true, environment);
 
-                    started.readers()
-                            .add(log(id).follow(
-                                            process.process().getInputStream(),
-                                            name.isEmpty() ? "" : name + ": ",
-                                            line -> started.hasLoggedReady()
-                                                    .compareAndSet(false, line.contains(awaited))));
-                    return process;
-                }));
+            started.readers()
+                    .add(log(id).follow(
+                                    process.process().getInputStream(),
+                                    name.isEmpty() ? "" : name + ": ",
+                                    line -> started.hasLoggedReady().compareAndSet(false, line.contains(awaited))));
+            return process;
+        }));
         clocks.started(server);
     }
 
@@ -188,6 +315,10 @@ final class SystemServers implements ServerProcesses {
     }
 
     private Optional<String> crashOf(long id, int exitCode) {
+        if (requireNonNull(latest.get(id)).mayExit().get()) {
+            log(id).add("ended with exit status " + exitCode + ", which its fault allows");
+            return Optional.empty();
+        }
         requireNonNull(latest.get(id)).readers().forEach(SystemServers::awaitLastLines);
         return Optional.of(place(id).name() + " ended by itself with exit status " + exitCode
                 + (exitCode == 0 ? " (a server must stay in the foreground)" : "") + log(id).end(10));
@@ -203,6 +334,15 @@ final class SystemServers implements ServerProcesses {
 
     /** Why a server is not ready; empty if it is, or if the description cannot tell. */
     String whyNotReady(long id) {
+        Incarnation asked = latest.get(id);
+        String reason = probeReady(id);
+        if (reason.isEmpty() && asked != null) {
+            asked.wasReady().set(true);
+        }
+        return reason;
+    }
+
+    private String probeReady(long id) {
         machines.watchdog().update();
         Probe ready = system.ready();
         Incarnation server = latest.get(id);
@@ -274,7 +414,8 @@ final class SystemServers implements ServerProcesses {
         // A program of the user's own might ignore the flag, and start a server.
         Stream<List<String>> commands = !system.version().isEmpty()
                 ? Stream.of(system.version())
-                : system.processes().values().stream()
+                : system.allCommands()
+                        .flatMap(Commands::processes)
                         .map(List::getFirst)
                         .filter(program -> program.matches("[\\w.-]+|/(usr|opt)/.*"))
                         .distinct()

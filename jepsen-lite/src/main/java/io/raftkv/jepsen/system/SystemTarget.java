@@ -2,13 +2,16 @@ package io.raftkv.jepsen.system;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.node.NodeWorkload;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.FaketimeClocks;
 import io.raftkv.jepsen.os.Poll;
+import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.real.ProcessNemesis;
@@ -24,6 +27,7 @@ import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +46,15 @@ final class SystemTarget implements Target {
     private final SystemMachines machines;
     private final SystemServers servers;
     private final RunTimer timer;
+    private final Plan plan;
+    private final OperatorFaults operator;
+    private final MajorityMonitor monitor;
+    private final SystemFaults faults;
     private final ClockControl clocks = new FaketimeClocks();
 
     SystemTarget(SystemWorld world, RunContext run) {
         this.world = world;
-        Plan plan = run.plan();
+        this.plan = run.plan();
         this.progress = run.progress();
         this.timer = run.timer();
 
@@ -54,7 +62,7 @@ final class SystemTarget implements Target {
         TestSpec spec = plan.spec();
         SystemDescription system = world.system();
         NodeWorkload workload = NodeWorkloads.create(spec, system.program());
-        this.machines = new SystemMachines(system, spec.nodes(), world.network(), temp);
+        this.machines = new SystemMachines(system, plan, world.network(), temp);
 
         boolean setsClocks = plan.schedule().steps().stream().map(Step::fault).anyMatch(ProcessNemesis::isOfClocks);
         this.servers = new SystemServers(
@@ -67,6 +75,9 @@ final class SystemTarget implements Target {
         temp.atEnd(servers.table()::close);
         this.clients = new SystemClients(world, run, workload, machines, servers);
         this.recovery = new SystemRecovery(run, workload, servers, clients);
+        this.operator = new OperatorFaults(system, servers, run);
+        this.monitor = new MajorityMonitor(servers, operator::affects, run);
+        this.faults = new SystemFaults(world, run, servers, machines.disks(), operator, monitor);
     }
 
     @Override
@@ -91,21 +102,31 @@ final class SystemTarget implements Target {
 
     @Override
     public TargetFaults faults() {
-        return new SystemFaults(world.system());
+        return faults;
     }
 
     /** Servers that do not start are no violation, because the description is the likely cause. */
     @Override
     public Verdict launch() {
         progress.accept("starting " + servers.ids().size() + " servers");
-        servers.ids().forEach(servers::prepare);
-        servers.ids().forEach(servers::restart);
-        servers.ids().forEach(id -> requireAtStart(() -> servers.whyNotReady(id)));
+        List<Long> first = world.system().startOrder();
+        first.stream().filter(servers.ids()::contains).forEach(id -> startTogether(List.of(id)));
+        startTogether(servers.ids().stream().filter(id -> !first.contains(id)).toList());
         servers.bootstrap();
         requireAtStart(clients::whyNoneServes);
         requireAtStart(servers::whyNoLeader);
+        faults.noteFiles();
         timer.reset();
+        if (world.system().writesResumeWithin() != null) {
+            monitor.start();
+        }
         return new Verdict.Valid("the servers are ready");
+    }
+
+    private void startTogether(List<Long> ids) {
+        ids.forEach(servers::prepare);
+        ids.forEach(servers::restart);
+        ids.forEach(id -> requireAtStart(() -> servers.whyNotReady(id)));
     }
 
     private void requireAtStart(Supplier<String> objection) {
@@ -137,7 +158,12 @@ final class SystemTarget implements Target {
 
     @Override
     public void checkRecovery(List<Finding> findings) {
-        recovery.checkRecovery(findings);
+        String unfinished = operator.awaitHealed();
+        if (unfinished.isEmpty()) {
+            recovery.checkRecovery(findings);
+        } else {
+            findings.add(new Finding("recovery", new Verdict.Unknown("not checked, because " + unfinished)));
+        }
         version = servers.version();
     }
 
@@ -148,6 +174,15 @@ final class SystemTarget implements Target {
 
     @Override
     public void judge(Verdict tested, List<Finding> findings) {
+        Duration claim = world.system().writesResumeWithin();
+        if (claim != null) {
+            boolean losesEach = Nemeses.names(plan.spec().nemesis()).contains(SystemNemeses.ROLLING_OUTAGE);
+            List<String> lost = losesEach
+                    ? machines.places().stream().map(ServerLocation::name).toList()
+                    : List.of();
+            findings.add(new Finding(
+                    SystemWorld.AVAILABILITY, new Availability(claim, lost).check(history(), monitor.periods())));
+        }
         recovery.judge(tested, findings);
     }
 

@@ -2,15 +2,21 @@ package io.raftkv.jepsen.system;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.net.Namespaces;
+import io.raftkv.jepsen.net.PacketRelay;
 import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.real.RealRun;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Target;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -33,9 +39,15 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     /** The name of the finding about servers that did not answer. Most runs have none. */
     public static final String ANSWERS = "answers";
 
-    /** A leader that is cut off, one that wakes up deposed, and the same with a server that forgets. */
-    private static final List<List<String>> OPENING =
-            List.of(List.of("primaries"), List.of(Nemeses.PAUSE_PRIMARIES), List.of("kill", Nemeses.PAUSE_PRIMARIES));
+    /** The name of the finding about {@code writes-resume-within}. */
+    public static final String AVAILABILITY = "availability";
+
+    /** A leader that is cut off, one that wakes up deposed, the same with a server that forgets, and lost page caches. */
+    private static final List<List<String>> OPENING = List.of(
+            List.of("primaries"),
+            List.of(Nemeses.PAUSE_PRIMARIES),
+            List.of("kill", Nemeses.PAUSE_PRIMARIES),
+            Nemeses.POWER_LOSSES);
 
     /** A placeholder that leads to a server. The group is the server's name if the placeholder has one. */
     private static final Pattern OF_A_SERVER =
@@ -96,32 +108,65 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
      *
      * @throws HarnessException if one of them is impossible here
      */
-    public void requirePossibleFaults() {
+    public void requirePossibleFaults(int servers) {
         for (String fault : system.faults()) {
-            String objection = SystemFile.CLOCK_FAULTS.contains(fault) ? new FaketimeClocks().objection() : "";
-            if (SystemFile.LINK_FAULTS.contains(fault) && network != NetworkKind.PROXY) {
-                objection = "it needs --network proxy";
-            } else if (SystemFile.IMPOSSIBLE_FAULTS.contains(fault)) {
-                objection = "no described system can get it, so remove it";
-            }
-            if (!objection.isEmpty()) {
+            String reason = whyImpossible(fault, servers);
+            if (!reason.isEmpty()) {
                 throw new HarnessException(
-                        system.file() + ": faults has " + fault + ", which cannot be done here: " + objection);
+                        system.file() + ": faults has " + fault + ", which cannot be done here: " + reason);
             }
         }
     }
 
-    /** The kinds of faults that a search owes: those of the file, or the usual ones that make a difference for so many servers. */
-    public List<String> kinds(int servers) {
-        if (!system.faults().isEmpty()) {
-            return system.faults().stream()
-                    .filter(name -> !name.equals("none"))
-                    .distinct()
-                    .toList();
+    /** Why this description or this machine does not allow a kind of fault; empty if both do. */
+    String whyImpossible(String kind, int servers) {
+        if (SystemFile.CLOCK_FAULTS.contains(kind)) {
+            return new FaketimeClocks().objection();
+        } else if (SystemFile.LINK_FAULTS.contains(kind)) {
+            return network == NetworkKind.PROXY ? "" : PacketRelay.whyUnavailable();
+        } else if (SystemFile.PACKET_FAULTS.contains(kind)) {
+            return network == NetworkKind.PROXY ? "it needs --network namespaces" : PacketRelay.whyUnavailable();
+        } else if (kind.startsWith(SystemNemeses.CUSTOM)) {
+            return system.customFaults().containsKey(kind) ? "" : "add it to custom-faults in " + system.file();
         }
-        return SystemFile.USUAL_FAULTS.stream()
-                .filter(name -> whyOmitted(name, servers).isEmpty())
-                .toList();
+        return switch (kind) {
+            case "power-loss", "power-loss-all" -> LoopDisks.whyImpossible(new Fault.PowerLoss(Target.Group.ALL));
+            case "disk-full" -> LoopDisks.whyUnavailable();
+            case "disk-corrupt", SystemNemeses.DISK_TRUNCATE, SystemNemeses.ROLLING_OUTAGE ->
+                servers < 3 ? "it hits a minority, so it needs at least three servers" : "";
+            case SystemNemeses.ROLLING_UPGRADE -> hasUpgrade() ? "" : "add upgrade to " + system.file();
+            default ->
+                SystemFile.IMPOSSIBLE_FAULTS.contains(kind) ? "no described system can get it, so remove it" : "";
+        };
+    }
+
+    private boolean hasUpgrade() {
+        return system.allCommands().anyMatch(commands -> !commands.upgrade().isEmpty());
+    }
+
+    /**
+     * The kinds of faults that a search owes: those that the file lists, or else the usual ones that make a difference here and those
+     * for which it has commands. A claim about availability adds the fault that tests it.
+     */
+    public List<String> kinds(int servers) {
+        var kinds = new LinkedHashSet<>(system.faults());
+        if (kinds.isEmpty()) {
+            SystemFile.USUAL_FAULTS.stream()
+                    .filter(name -> whyOmitted(name, servers).isEmpty())
+                    .forEach(kinds::add);
+            if (system.allCommands().anyMatch(commands -> !commands.stop().isEmpty())) {
+                kinds.add(SystemNemeses.GRACEFUL_STOP);
+            }
+            if (hasUpgrade()) {
+                kinds.add(SystemNemeses.ROLLING_UPGRADE);
+            }
+            kinds.addAll(system.customFaults().keySet());
+        }
+        if (system.writesResumeWithin() != null && Nemeses.canAffect(SystemNemeses.ROLLING_OUTAGE, servers)) {
+            kinds.add(SystemNemeses.ROLLING_OUTAGE);
+        }
+        kinds.remove("none");
+        return List.copyOf(kinds);
     }
 
     /** The usual kinds that {@link #kinds} omits although the file names none, each with the reason. */
@@ -141,7 +186,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
             case Nemeses.ANY_PARTITION -> "a mix of other kinds";
             case "partition-half" -> servers <= 3 ? "the same as partition-one here" : "";
             case "primaries" -> system.leader() == null ? "the file has no leader" : "";
-            default -> "";
+            default -> whyImpossible(kind, servers);
         };
     }
 
@@ -150,6 +195,9 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
      * of the network and one other, because two partitions could not be measured apart.
      */
     public List<String> nextKinds(List<String> owed, int servers) {
+        if (owed.contains(SystemNemeses.ROLLING_OUTAGE)) {
+            return List.of(SystemNemeses.ROLLING_OUTAGE); // alone, because another fault would cut its outages short
+        }
         return OPENING.stream()
                 .filter(opening ->
                         owed.contains(opening.getFirst()) && kinds(servers).containsAll(opening))
@@ -161,21 +209,24 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     }
 
     private static boolean isOfNetwork(String kind) {
-        return !Nemeses.canAffect(kind, 1) || SystemFile.LINK_FAULTS.contains(kind);
+        return !Nemeses.canAffect(kind, 1)
+                || SystemFile.LINK_FAULTS.contains(kind)
+                || SystemFile.PACKET_FAULTS.contains(kind);
     }
 
-    /** How many runs try all {@link #kinds}, if each takes effect at once. */
-    public int runsForAllKinds(int servers) {
+    /** The faults of the runs that try all {@link #kinds}, if each takes effect at once. */
+    public List<String> runsForAllKinds(int servers) {
         var owed = new ArrayList<>(kinds(servers));
-        int runs = 0;
+        var runs = new ArrayList<String>();
         do {
-            owed.removeAll(nextKinds(owed, servers));
-            runs++;
+            List<String> next = nextKinds(owed, servers);
+            owed.removeAll(next);
+            runs.add(next.isEmpty() ? "none" : String.join("+", next));
         } while (!owed.isEmpty());
         return runs;
     }
 
-    /** A random test. The first three of each eight seeds have the faults that most often show something. */
+    /** A random test. The first four of each eight seeds have the faults that most often show something. */
     public TestSpec draw(long seed, int servers) {
         var names = new ArrayList<>(kinds(servers));
         int turn = Math.floorMod(seed - 1, SEEDS_PER_OPENING);
@@ -184,7 +235,9 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
             var random = new SplittableRandom(seed).split();
             Collections.shuffle(names, random);
             int count = Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1));
-            chosen = names.subList(0, count);
+            chosen = names.subList(0, count).contains(SystemNemeses.ROLLING_OUTAGE)
+                    ? List.of(SystemNemeses.ROLLING_OUTAGE)
+                    : names.subList(0, count);
         }
         return system.test(chosen.isEmpty() ? "none" : String.join("+", chosen), seed);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.ProcessOptions;
@@ -53,7 +54,7 @@ class ProcessNemesisTest {
                 clocks,
                 new EtcdFaults(
                         servers,
-                        SmallDisks.NONE,
+                        LoopDisks.NONE,
                         new MembershipFaults(servers, network, program),
                         new ProcessServiceFaults(servers, network, executor)),
                 executor,

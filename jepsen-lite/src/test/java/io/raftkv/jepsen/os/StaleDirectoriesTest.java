@@ -36,6 +36,8 @@ class StaleDirectoriesTest {
         assumeTrue(Shell.isRootOnLinux() && Shell.knows("mount"), "needs root on Linux, to mount small disks");
         Path left = tempOf(processThatIsGone());
         Path disk = Files.createDirectory(left.resolve("n1"));
+        Shell.run("mount", "--bind", left.toString(), left.toString());
+        Shell.run("mount", "--make-private", left.toString());
         Shell.run("mount", "-t", "tmpfs", "-o", "size=1m", "jepsen-lite", disk.toString());
         Files.writeString(disk.resolve("file"), "data");
 

@@ -1,0 +1,101 @@
+package io.raftkv.jepsen.nemesis;
+
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.Strikes.Episode;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.PartitionKind;
+import io.raftkv.raft.sim.Target;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+
+/** The nemeses that only a described system can have. Most of their steps are {@linkplain Step#isAction actions}. */
+@Internal
+public final class SystemNemeses {
+
+    public static final String GRACEFUL_STOP = "graceful-stop";
+    public static final String ROLLING_UPGRADE = "rolling-upgrade";
+    public static final String DISK_TRUNCATE = "disk-truncate";
+    public static final String ROLLING_OUTAGE = "rolling-outage";
+
+    /** The prefix of the faults that the file of a system defines. */
+    public static final String CUSTOM = "custom:";
+
+    /** The nemeses that stop a server only to damage its files. */
+    public static final List<String> DAMAGING = List.of("disk-corrupt", DISK_TRUNCATE);
+
+    /** All but the custom ones. */
+    public static final List<Nemesis> ALL = List.of(
+            new Strikes(
+                    GRACEFUL_STOP,
+                    "a server is asked to stop, and restarted later",
+                    (random, victims) ->
+                            Episode.of(Step.actionAt(victims.oneOrLeaders()), Step.actionAt(Target.Group.ALL))),
+            new WholeRun(
+                    ROLLING_UPGRADE,
+                    "one server after the other is restarted with the command of upgrade",
+                    (nodes, length) -> List.of(new Step(
+                            length.dividedBy(5), ROLLING_UPGRADE, Step.Phase.START, Step.actionAt(Target.Group.ALL)))),
+            new Strikes(DISK_TRUNCATE, "a file of a stopped server loses its end", (random, victims) -> {
+                Target server = victims.one();
+                return new Episode(
+                        List.of(new Fault.Kill(server), Step.actionAt(server)),
+                        List.of(new Fault.Restart(Target.Group.ALL)));
+            }),
+            new WholeRun(
+                    ROLLING_OUTAGE, "each server in turn is killed, and then each is cut off", SystemNemeses::outages));
+
+    /** A nemesis whose steps depend only on the number of servers and the length of the run, and not on the interval of faults. */
+    public record WholeRun(String name, String description, BiFunction<Integer, Duration, List<Step>> steps)
+            implements Nemesis {
+        @Override
+        public Schedule schedule(RandomGenerator random, int nodes, Duration length) {
+            return new Schedule(steps.apply(nodes, length));
+        }
+    }
+
+    private SystemNemeses() {}
+
+    /** Whether this is the name of such a nemesis. */
+    public static boolean has(String name) {
+        return name.startsWith(CUSTOM)
+                || ALL.stream().anyMatch(nemesis -> nemesis.name().equals(name));
+    }
+
+    static Nemesis custom(String name) {
+        return new Strikes(name, "commands from the file of the system", (random, victims) -> {
+            Fault action = Step.actionAt(victims.one());
+            return Episode.of(action, action);
+        });
+    }
+
+    /** The length of a run in which each fault of {@link #ROLLING_OUTAGE}, and the pause before it, lasts for {@code outage}. */
+    public static Duration lengthOfRollingOutage(int nodes, Duration outage) {
+        return outage.multipliedBy(4L * nodes);
+    }
+
+    private static List<Step> outages(int nodes, Duration length) {
+        Duration outage = length.dividedBy(4L * nodes);
+        var steps = new ArrayList<Step>();
+        for (int turn = 0; turn < 2 * nodes; turn++) {
+            Target server = new Target.Server(turn % nodes + 1L);
+            boolean kills = turn < nodes;
+            Duration at = outage.multipliedBy(2L * turn).plus(outage.dividedBy(2));
+            steps.add(new Step(
+                    at,
+                    ROLLING_OUTAGE,
+                    Step.Phase.START,
+                    kills
+                            ? new Fault.Kill(server)
+                            : new Fault.Partition(PartitionKind.PARTITION_ONE, List.of(server))));
+            steps.add(new Step(
+                    at.plus(outage),
+                    ROLLING_OUTAGE,
+                    Step.Phase.END,
+                    kills ? new Fault.Restart(server) : new Fault.HealNetwork()));
+        }
+        return steps;
+    }
+}

@@ -1,0 +1,237 @@
+package io.raftkv.jepsen.os;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.raft.sim.Fault;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives servers disks that can lose power or be full: each is ext4 on a loop device, in a sparse file. The kernel decides what
+ * survives, so a correct server cannot be accused by a wrong imitation. Needs root or sudo on Linux. Thread-safe.
+ */
+public final class LoopDisks {
+
+    /** For servers on the disk of the machine, which gets no faults. */
+    public static final LoopDisks NONE = new LoopDisks(null);
+
+    private static final Map<String, String> PACKAGES =
+            Map.of("mkfs.ext4", "e2fsprogs", "losetup", "mount", "perl", "perl", "fallocate", "util-linux");
+
+    private static final String FILLER = ".jepsen-filler";
+    private static final String CANARY = ".jepsen-canary";
+    private static final long BLOCK_BYTES = 4096;
+
+    /** A server may write and delete files while its disk is being filled. */
+    private static final int FILL_ATTEMPTS = 5;
+
+    /** The result of one trial for each JVM. */
+    private static final class Trial {
+        private static final String PROBLEM = run();
+
+        private static String run() {
+            if (!System.getProperty("os.name", "").equals("Linux")) {
+                return "loop devices need Linux";
+            }
+            String missing = PACKAGES.entrySet().stream()
+                    .filter(tool -> Shell.find(tool.getKey(), "/usr/sbin:/sbin").isEmpty())
+                    .map(Map.Entry::getValue)
+                    .sorted()
+                    .collect(Collectors.joining(" and "));
+            if (!missing.isEmpty()) {
+                return "loop devices need more programs: install " + missing;
+            }
+            try (var temp = TempDirectory.open()) {
+                mount(List.of("trial"), temp).request("cut trial");
+                return "";
+            } catch (HarnessException refused) {
+                return "loop devices need root or sudo without a password, and in a container --privileged ("
+                        + refused.getMessage() + ")";
+            }
+        }
+    }
+
+    private final @Nullable Process script;
+
+    /** The files of each disk before its server first started. */
+    private final Map<Path, StoredFiles> disks = new HashMap<>();
+
+    private LoopDisks(@Nullable Process script) {
+        this.script = script;
+    }
+
+    /** Why this user cannot have such disks on this machine, and what to do; empty if that is possible. */
+    public static String whyUnavailable() {
+        return Trial.PROBLEM;
+    }
+
+    /** Why a fault is impossible for lack of such disks; empty if it needs none, or they are available. */
+    public static String whyImpossible(Fault fault) {
+        if (!needsDisk(fault) || whyUnavailable().isEmpty()) {
+            return "";
+        }
+        return (fault instanceof Fault.PowerLoss ? "durability was not tested, because " : "") + whyUnavailable();
+    }
+
+    private static boolean needsDisk(Fault fault) {
+        return fault instanceof Fault.PowerLoss || fault instanceof Fault.DiskFull;
+    }
+
+    /** As {@link #mount} if the schedule needs disks and they are available, and otherwise {@link #NONE}. */
+    public static LoopDisks forSchedule(Schedule schedule, List<String> names, TempDirectory temp) {
+        boolean areNeeded = schedule.steps().stream().map(Step::fault).anyMatch(LoopDisks::needsDisk);
+        return areNeeded && whyUnavailable().isEmpty() ? mount(names, temp) : NONE;
+    }
+
+    /**
+     * Mounts empty disks at these names in {@code temp}, until its end. Namespaces that use them must be created later.
+     *
+     * @throws HarnessException if the system refuses
+     */
+    static LoopDisks mount(List<String> names, TempDirectory temp) {
+        var command = new ArrayList<>(Shell.isRoot() ? List.<String>of() : List.of("sudo", "-n"));
+        String owner =
+                Shell.run("id", "-u").strip() + ":" + Shell.run("id", "-g").strip();
+        command.addAll(List.of(
+                "setsid",
+                "--wait",
+                "sh",
+                "-c",
+                Shell.script(LoopDisks.class, "loop-disks.sh"),
+                "sh",
+                temp.path().toAbsolutePath().toString(),
+                owner));
+        Process script = TestedProcess.start(Launch.of(command, Map.of()), builder -> builder.redirectErrorStream(true))
+                .process();
+        temp.atEnd(() -> Shell.endInput(script));
+        var mounted = new LoopDisks(script);
+        try {
+            mounted.awaitAnswer();
+            for (String name : names) {
+                Path disk = Files.createDirectories(temp.path().resolve(name));
+                mounted.request("create " + name);
+                mounted.disks.put(disk, new StoredFiles(disk));
+            }
+        } catch (IOException e) {
+            throw new HarnessException("cannot create disks in " + temp.path() + ": " + e, e);
+        }
+        return mounted;
+    }
+
+    /** Makes the files durable that were prepared for a server. Does nothing if the directory is not one of these disks. */
+    public synchronized void sync(Path disk) {
+        if (disks.containsKey(disk)) {
+            Shell.run("sync", "-f", disk.toString());
+            disks.put(disk, new StoredFiles(disk));
+        }
+    }
+
+    /**
+     * Discards what is not durable on a disk. Its server must be dead, so that it cannot react to errors of the disk.
+     *
+     * @return whether the server has ever written to this disk, and a write without fsync was really lost
+     */
+    public synchronized boolean cutPower(Path disk) {
+        boolean isUsed = filesOf(disk).changed().stream().anyMatch(file -> !file.endsWith(FILLER));
+        Path canary = disk.resolve(CANARY);
+        boolean hasCanary = tryToWrite(canary);
+        request("cut " + disk.getFileName());
+        boolean isLost = hasCanary && canary.toFile().length() == 0;
+        TempDirectory.delete(canary);
+        return isUsed && isLost;
+    }
+
+    private static boolean tryToWrite(Path file) {
+        try {
+            Files.writeString(file, "not fsynced");
+            return true;
+        } catch (IOException diskIsFull) {
+            return false;
+        }
+    }
+
+    /** Fills a disk, and returns whether only {@code freeBytes} are left, give or take a block. */
+    public synchronized boolean fill(Path disk, long freeBytes) {
+        File filler = filesOf(disk).directory().resolve(FILLER).toFile();
+        for (int attempt = 0; attempt < FILL_ATTEMPTS; attempt++) {
+            long excess = disk.toFile().getUsableSpace() - freeBytes;
+            if (excess < BLOCK_BYTES) {
+                return filler.exists();
+            }
+            // fallocate fails if the server takes some of the space first. The fsync lets the fault outlast a power
+            // loss.
+            Shell.run(
+                    "sh",
+                    "-c",
+                    "fallocate -l \"$1\" \"$0\"; sync \"$0\"",
+                    filler.toString(),
+                    Long.toString(filler.length() + excess));
+        }
+        return false;
+    }
+
+    /** Undoes {@link #fill}, if that was called. */
+    public synchronized void free(Path disk) {
+        if (disks.containsKey(disk) && Files.exists(disk.resolve(FILLER))) {
+            TempDirectory.delete(disk.resolve(FILLER));
+            Shell.run("sync", disk.toString()); // or a power loss would bring the file back
+        }
+    }
+
+    /** The same for all disks. */
+    public synchronized void freeAll() {
+        disks.keySet().forEach(this::free);
+    }
+
+    /** Never selects a file system of the machine. */
+    private StoredFiles filesOf(Path disk) {
+        StoredFiles files = disks.get(disk);
+        try {
+            if (files == null
+                    || Files.getAttribute(disk, "unix:dev")
+                            .equals(Files.getAttribute(disk.resolve(".."), "unix:dev"))) {
+                throw new HarnessException(disk + " is not a disk of the tester");
+            }
+        } catch (IOException e) {
+            throw new HarnessException("cannot read the disk " + disk + ": " + e, e);
+        }
+        return files;
+    }
+
+    private void request(String line) {
+        try {
+            requireNonNull(script)
+                    .outputWriter(StandardCharsets.UTF_8)
+                    .append(line)
+                    .append('\n')
+                    .flush();
+            awaitAnswer();
+        } catch (IOException e) {
+            throw new HarnessException("the disks are no longer mounted: " + e.getMessage(), e);
+        }
+    }
+
+    private void awaitAnswer() throws IOException {
+        BufferedReader output = requireNonNull(script).inputReader(StandardCharsets.UTF_8);
+        var printed = new ArrayList<String>();
+        for (String line = output.readLine(); !"done".equals(line); line = output.readLine()) {
+            if (line == null) {
+                throw new HarnessException("cannot mount a disk: " + String.join("; ", printed));
+            }
+            printed.add(line.strip());
+        }
+    }
+}

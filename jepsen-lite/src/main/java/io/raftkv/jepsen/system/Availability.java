@@ -1,0 +1,132 @@
+package io.raftkv.jepsen.system;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.node.NodeRequest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Checks the claim that writes resume within a time while a majority of the servers is connected.
+ *
+ * @param mustSurvive the servers whose loss the run was meant to test
+ */
+record Availability(Duration claim, List<String> mustSurvive) {
+
+    /** A time in which the faults did not change, and a majority was connected, without the {@code absent} servers. */
+    record Period(long from, long to, List<String> absent) {}
+
+    /** A part of a period without an acknowledged write. */
+    private record Gap(Period period, long from, long to) {
+        long nanos() {
+            return to - from;
+        }
+
+        String text() {
+            return seconds(nanos())
+                    + (period.absent().isEmpty()
+                            ? " with all servers"
+                            : " without " + String.join(" and ", period.absent()));
+        }
+    }
+
+    /** The verdict, with the longest wait for each set of absent servers. */
+    Verdict check(History history, List<Period> periods) {
+        List<Operation> writes = history.operations().stream()
+                .filter(each -> NodeRequest.writes(
+                        each.invocation().function(), each.invocation().value()))
+                .toList();
+        var longest = new TreeMap<String, Gap>();
+        var survived = new HashSet<String>();
+        var undecided = new TreeSet<String>();
+        for (Period period : periods) {
+            List<Gap> gaps = gapsIn(period, writes);
+            Gap worst = Collections.max(gaps, Comparator.comparingLong(Gap::nanos));
+            if (worst.nanos() > claim.toNanos()) {
+                return exceeded(worst, writes);
+            }
+            // A leader that is cut off may go on for a moment, so only a write in the second half shows that the system
+            // copes.
+            if (2 * gaps.getLast().nanos() < period.to() - period.from()
+                    && writes.stream().anyMatch(write -> isWithin(write, period))) {
+                survived.addAll(period.absent());
+                longest.merge(
+                        String.join(",", period.absent()),
+                        worst,
+                        BinaryOperator.maxBy(Comparator.comparingLong(Gap::nanos)));
+            } else {
+                undecided.addAll(period.absent());
+            }
+        }
+        undecided.addAll(mustSurvive);
+        undecided.removeAll(survived);
+        String text = "the claim is " + seconds(claim.toNanos()) + "; the longest waits for a write: "
+                + (longest.isEmpty()
+                        ? "none was measured"
+                        : longest.values().stream().map(Gap::text).collect(Collectors.joining(", ")))
+                + (undecided.isEmpty()
+                        ? ""
+                        : "; not tested without " + String.join(", ", undecided)
+                                + ", because the faults changed before writes resumed");
+        return survived.containsAll(mustSurvive) ? new Verdict.Valid(text) : new Verdict.Unknown(text);
+    }
+
+    private static boolean isWithin(Operation write, Period period) {
+        return write.outcome() == EventType.OK
+                && write.invocation().timeNanos() >= period.from()
+                && endOf(write) <= period.to();
+    }
+
+    private static long endOf(Operation write) {
+        return write.completion() == null ? Long.MAX_VALUE : write.completion().timeNanos();
+    }
+
+    private static List<Gap> gapsIn(Period period, List<Operation> writes) {
+        long[] times = LongStream.concat(
+                        LongStream.of(period.from(), period.to()),
+                        writes.stream()
+                                .filter(write -> write.outcome() == EventType.OK)
+                                .mapToLong(Availability::endOf)
+                                .filter(time -> time > period.from() && time < period.to()))
+                .sorted()
+                .toArray();
+        return IntStream.range(1, times.length)
+                .mapToObj(i -> new Gap(period, times[i - 1], times[i]))
+                .toList();
+    }
+
+    /** The servers are to blame only if a client of the majority still tried to write when the time was up. */
+    private Verdict exceeded(Gap gap, List<Operation> writes) {
+        long deadline = gap.from() + claim.toNanos();
+        String text = "no write succeeded for " + gap.text() + ", from " + seconds(gap.from())
+                + " on, although a majority was connected; the claim is " + seconds(claim.toNanos());
+        return writes.stream()
+                .filter(write -> !gap.period()
+                        .absent()
+                        .contains(String.valueOf(write.invocation().node())))
+                .filter(write -> endOf(write) > deadline
+                        && write.invocation().timeNanos() < (write.outcome() == EventType.OK ? deadline : gap.to()))
+                .findFirst()
+                .<Verdict>map(
+                        write -> new Verdict.Invalid(text, Set.of("unavailable"), List.of((int) write.invokedAt())))
+                .orElseGet(() -> new Verdict.Unknown(
+                        text + ", but no client of the majority tried to write then: raise --rate or --clients"));
+    }
+
+    private static String seconds(long nanos) {
+        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+    }
+}
