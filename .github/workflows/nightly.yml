@@ -257,7 +257,14 @@ jobs:
       - uses: ./.github/actions/tools
       - run: mvn -B -ntp package -Dmaven.test.skip=true
       # The jobs that other projects copy, from the archive alone.
-      - run: .ci/nodes
+      - run: .ci/action/run Examples
+      # The action itself, on a real runner.
+      - run: .ci/downloads target/release --tester
+      - uses: ./jepsen-lite
+        with:
+          system: jepsen-lite/examples/systems/etcd/system.yaml
+          version: 0.1.0-SNAPSHOT
+          release: file://${{ github.workspace }}/target/release
       - run: |
           kv-server/distribution/image jepsen-lite
           docker load --input target/jepsen-lite-*.image.tar
@@ -299,6 +306,10 @@ jobs:
   jepsen-systems:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        cases: [redis zookeeper ratis hashicorp-raft, postgresql etcd, raft-kv]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
@@ -307,11 +318,11 @@ jobs:
           java-version: 25
           cache: maven
       - uses: ./.github/actions/tools
-      - run: .ci/systems/run
+      - run: .ci/systems/run ${{ matrix.cases }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: system-reports
+          name: system-reports-${{ strategy.job-index }}
           path: target/systems
 
   jepsen-processes:
@@ -326,7 +337,7 @@ jobs:
           cache: maven
       - uses: ./.github/actions/tools
       - run: sudo apt-get update && sudo apt-get install -y faketime iproute2 nftables
-      # Three quarters of an hour of real processes, as root for the small disks, another seed each night.
+      # Three quarters of an hour of real processes, as root for the loop devices, another seed each night.
       - run: |
           run() {
             sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" jepsen-lite/bin/jepsen-lite run --world process \
@@ -350,6 +361,8 @@ jobs:
           run 16 --workload lock --nemesis partition-one+pause
           run 17 --workload session --nemesis partition-half+kill
           run 18 --workload store --nemesis slow-clients+suspended-clients+greedy-clients
+          run 19 --workload append --nemesis power-loss+power-loss-all
+          run 20 --workload register --nemesis power-loss+slow-link+client-partition --network namespaces --target etcd
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -489,6 +502,8 @@ jobs:
           gradle-version: "9.1.0"
       # Other people's projects that depend on the libraries, with a new local Maven repository.
       - run: .ci/consumers/run
+      - uses: azure/setup-helm@v4
+        with: { version: v3.19.0 }
       - run: .ci/release 0.0.1 "$GITHUB_REPOSITORY" --dry-run
 
   http2:

@@ -8,21 +8,27 @@ permissions:
   contents: read
 
 jobs:
-  central:
+  publish:
+    permissions:
+      contents: write
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+          persist-credentials: false
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
       - uses: ./.github/actions/tools
+      - uses: azure/setup-helm@v4
+        with: { version: v3.19.0 }
       - run: .ci/run
       - run: .ci/release "${GITHUB_REF_NAME#v}" "$GITHUB_REPOSITORY"
         env:
+          GH_TOKEN: ${{ github.token }}
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}

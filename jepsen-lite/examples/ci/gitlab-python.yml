@@ -1,14 +1,6 @@
-# Copy this job to .gitlab-ci.yml in a Python project, and set the CI/CD variable RAFT_KV_ARCHIVE to the URL of
-# raft-kv-VERSION.tar.gz. A seed repeats a failure only with the same version.
-faults:
-  image: python:3-trixie
-  timeout: 15m
-  before_script:
-    - apt-get update && apt-get install -y --no-install-recommends openjdk-21-jre-headless
-  script:
-    - mkdir .raft-kv && curl -fsSL "$RAFT_KV_ARCHIVE" | tar -xz -C .raft-kv --strip-components=1
-    # Each pipeline tries other seeds.
-    - .raft-kv/jepsen-lite/bin/jepsen-lite run --node 'python3 broadcast.py' --workload broadcast --within 2m --seed "${CI_PIPELINE_IID}00000" --report report
-  artifacts:
-    when: on_failure
-    paths: [report]
+# Copy this to .gitlab-ci.yml in a Python project. Replace OWNER, and choose a release.
+include:
+  - remote: https://github.com/OWNER/raft-kv/releases/download/v0.1.0-SNAPSHOT/jepsen-lite.gitlab-ci.yml
+    inputs:
+      node: python3 broadcast.py
+      workload: broadcast
