@@ -15,7 +15,7 @@ type entry struct {
 // storage is the state that survives a kill. Each change is appended to a file as one line, before the server can send
 // a message that depends on it.
 //
-// The file is never synced, because the tester kills processes and not machines. A real server must sync it.
+// The file is never synced, so it survives a kill, but not the fault power-loss. A real server must sync it.
 type storage struct {
 	starts   int
 	term     int

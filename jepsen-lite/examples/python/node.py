@@ -157,7 +157,7 @@ class Store:
 
 
 class Journal:
-    """A list of records in a file. It is never synced, because the tester kills processes and not machines."""
+    """A list of records in a file. It is never synced, so it survives a kill, but not the fault power-loss."""
 
     def __init__(self, name):
         self._file = open(name, "ab+")

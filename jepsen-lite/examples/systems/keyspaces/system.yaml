@@ -6,7 +6,7 @@ start: >
   --listen-client-urls http://${address}:${port} --advertise-client-urls http://${address}:${port}
   --listen-peer-urls http://${address}:${port.peer} --initial-advertise-peer-urls http://${address}:${port.peer}
 ready: python3 ../etcd/client.py ${address} ${port} ready
-bootstrap: sh -ec 'for name in a b; do kvctl --endpoints n1:2379 --command-timeout 30s keyspace add $name; done'
+bootstrap: sh -ec 'for name in a b; do kvctl --endpoints n1:2379 --command-timeout 30s keyspace add --replicas ${servers} $name; done'
 leader: python3 ../etcd/client.py ${address} ${port} leader
 client: python3 client.py ${address} ${port}
 workload: lin-kv

@@ -22,6 +22,9 @@ def execute(request):
         values[key] = request.get("value", request.get("to"))
         with open(path, "a") as file:
             file.write(json.dumps([key, values[key]]) + "\n")
+            file.flush()
+            if os.environ.get("BUG") != "no-fsync":
+                os.fsync(file.fileno())
         return {"type": "ok"}
 
 

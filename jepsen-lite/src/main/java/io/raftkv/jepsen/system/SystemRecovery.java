@@ -240,6 +240,7 @@ List<String> absent = ReadBack.absentServers(history().events(), answering).stre
                 .filter(event -> event.isNemesis() || NodeRequest.writes(event.function(), event.value()))
                 .toList();
         var writers = new ArrayList<>(ReadBack.absentServers(writes, List.of()));
+        writers.removeIf(name -> !isIntact(name));
         List<Integer> answeringFirst = IntStream.range(0, readers.size())
                 .boxed()
                 .sorted(Comparator.comparing(i -> !answering.contains(nameOf(i))))

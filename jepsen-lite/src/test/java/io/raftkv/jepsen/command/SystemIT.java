@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.HistoryFormat;
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.junit.SystemTest;
+import io.raftkv.jepsen.net.PacketRelay;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.system.SystemFile;
 import io.raftkv.jepsen.system.SystemWorld;
@@ -138,8 +144,8 @@ class SystemIT {
 
     @ParameterizedTest
     @CsvSource({
-        "throttle, --within=1s, --network proxy",
-        "throttle, --runs=2, --network proxy",
+        "rolling-upgrade, --within=1s, add upgrade",
+        "rolling-upgrade, --runs=2, add upgrade",
         "backlog, --within=1s, remove it"
     })
     void severalRunsRefuseAnImpossibleFaultBeforeTheFirst(String fault, String flag, String advice) throws IOException {
@@ -271,6 +277,126 @@ class SystemIT {
                 .contains("unknown flag");
     }
 
+    @ParameterizedTest
+    @CsvSource({"none, 0, power-loss-all 1 of 1", "no-fsync, 1, lost everywhere"})
+    void aPowerLossShowsAMissingFsync(String bug, int status, String text) throws IOException {
+        assumeTrue(LoopDisks.whyUnavailable().isEmpty(), LoopDisks.whyUnavailable());
+
+        Printed printed =
+                run(system(CLIENT, "env: {BUG: " + bug + "}"), "4000ms power-loss-all start power-loss all\n");
+
+        assertThat(printed.text()).contains(text);
+        assertThat(printed.status()).as(printed.text()).isEqualTo(status);
+    }
+
+    @Test
+    void packetsAreDelayedAndAnswersLostWithinNamespaces() throws IOException {
+        assumeTrue(PacketRelay.whyUnavailable().isEmpty(), PacketRelay.whyUnavailable());
+
+        Printed printed = run(system(CLIENT, ""), """
+                0ms slow-link start link S2 S1 delay 100ms 120ms loss 0 duplicates 0 bytes/s any
+                0ms client-partition start client-links C3 answers delay 0ms loss 100
+                0ms marker start link S1 S2 delay 1ms 1ms loss 0 duplicates 0 bytes/s any
+                """);
+
+        assertThat(printed.status()).as(printed.text()).isZero();
+        History history = HistoryFormat.JSONL
+                .read(directory.resolve("report/history.jsonl"))
+                .history();
+        List<String> functions = history.events().stream().map(Event::function).toList();
+        var during = history.operations().stream()
+                .filter(each -> each.outcome() == EventType.OK
+                        && each.invokedAt() > functions.indexOf("marker")
+                        && each.completion().timeNanos() < Duration.ofSeconds(6).toNanos())
+                .toList();
+        assertThat(during).noneMatch(each -> "n3".equals(each.invocation().node()));
+        assertThat(during)
+                .filteredOn(each -> "n2".equals(each.invocation().node()))
+                .isNotEmpty()
+                .allMatch(each ->
+                        each.completion().timeNanos() - each.invocation().timeNanos()
+                                >= Duration.ofMillis(100).toNanos());
+    }
+
+    @Test
+    void serversStartInTheirOrderAndAreStoppedAndUpgradedWithTheirOwnCommands() throws IOException {
+        Files.writeString(directory.resolve("start.sh"), """
+                echo "$1 $2" >>events
+                shift
+                trap 'echo "stopped $1" >>events; exit' USR1
+                python3 server.py "$@" &
+                wait
+                """);
+        Path file = system(CLIENT, """
+                first-start: sh start.sh first ARGUMENTS
+                upgrade: sh start.sh new ARGUMENTS
+                stop: SIGUSR1
+                start-order: n3, n1
+                overrides:
+                  n3:
+                    first-start: sh start.sh own ARGUMENTS
+                """.replace("ARGUMENTS", "${name} ${data} ${port} ${n1.address} ${n1.port}"));
+
+        Printed printed = run(file, "0ms rolling-upgrade start at S2\n0ms graceful-stop start at S3\n");
+
+        assertThat(printed.text()).contains("graceful-stop 1 of 1");
+        assertThat(Files.readAllLines(directory.resolve("events")))
+                .startsWith("own n3", "first n1", "first n2")
+                .containsSubsequence("stopped n2", "new n2")
+                .contains("stopped n3")
+                .hasSize(6);
+    }
+
+    @Test
+    void aCustomFaultCountsOnlyIfItsCommandSucceedsAndAlwaysEnds() throws IOException {
+        Path file = system(CLIENT, """
+                custom-faults:
+                  refused: "false"
+                  failover: {begin: "touch ${name}", end: "mv ${name} ended-${name}", at: leader}
+                  replace: {begin: "touch ${data}/old", server: wipe, end: "test ! -e ${data}/old"}
+                """);
+
+        Printed printed = run(
+                file,
+                "0ms custom:refused start at S1\n0ms custom:failover start at S2\n0ms custom:replace start at S3\n");
+
+        assertThat(printed.text())
+                .contains("custom:failover 1 of 1, custom:refused 0 of 1, custom:replace 1 of 1")
+                .doesNotContain("could not be completed");
+        assertThat(printed.status()).isEqualTo(2);
+        assertThat(directory.resolve("ended-n1")).exists();
+    }
+
+    @Test
+    void aMinorityIsDamagedAndMayRefuseToStart() throws IOException {
+        Path file = system(CLIENT, "");
+        Files.writeString(directory.resolve("start.sh"), """
+                [ ! -e "$4/state" ] || [ "$(cat "$4/state")" = complete ] || exit 1
+                printf complete >"$4/state"
+                while touch "$4/state"; do sleep 0.1; done &
+                exec "$@"
+                """);
+        Files.writeString(file, Files.readString(file).replace("start: ", "start: sh start.sh "));
+
+        Printed printed = run(file, """
+                3000ms disk-truncate start kill S2
+                3000ms disk-truncate start at S2
+                4000ms disk-truncate start kill S3
+                4000ms disk-truncate start at S3
+                """);
+
+        assertThat(printed.text()).contains("disk-truncate 1 of 2", "n2 did not answer the final reads");
+        assertThat(printed.status()).as(printed.text()).isZero();
+        assertThat(report("logs/n2.log")).contains("n2/data/state is cut off", "ended with exit status 1");
+    }
+
+    @Test
+    void aSystemThatNeverFailsOverBreaksItsClaim() throws IOException {
+        Printed printed = run(system(CLIENT, "writes-resume-within: 2s"), "0ms kill start kill S1\n");
+
+        assertThat(printed.text()).contains("violation: availability: no write succeeded for", "without n1");
+    }
+
     @Test
     void aLambdaIsAClient() throws IOException {
         var test = SystemTest.of(system(CLIENT, "env: {BUG: stale}"))
@@ -375,7 +501,7 @@ class SystemIT {
                         "--system",
                         file.toString(),
                         "--nemesis",
-                        "none",
+                        LoopDisks.whyUnavailable().isEmpty() ? "power-loss" : "none",
                         "--time",
                         "10m",
                         "--report",

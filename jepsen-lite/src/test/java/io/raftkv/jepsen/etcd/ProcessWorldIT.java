@@ -88,7 +88,7 @@ class ProcessWorldIT {
     void faultsThatProcessesCannotHaveAreRefusedWithTheReason() {
         assertRefused("reorder", "TCP");
         assertRefused("disk-error", "--world sim");
-        assertRefused("power-loss", "use kill");
+        assertRefused("disk-torn-write", "--world sim");
         var promotion = new Fault.Members(MembershipChange.of(new MembershipChange.Step.Promote(2)));
         assertRefused(
                 TestSpec.of("register", "membership", 1),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.net.Namespaces;
 import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.Shell;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessOptions.ClockKind;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SystemFaultsIT {
 
-    private static final Path MOUNTS = Path.of("/proc/self/mounts");
     private static final Path LOGS = Path.of("target", "system-faults");
 
     @Test
@@ -48,10 +48,7 @@ class SystemFaultsIT {
     @Test
     @Tag("root")
     void serversWithFullDisksRefuseWritesUntilThereIsSpaceAgain() throws IOException {
-        assumeTrue(
-                Shell.isRootOnLinux() && Shell.knows("mount"),
-                "needs root on Linux, to give each server a small disk of its own");
-        String mounts = Files.readString(MOUNTS);
+        assumeTrue(LoopDisks.whyUnavailable().isEmpty(), LoopDisks.whyUnavailable());
         Path logs = LOGS.resolve("disk-full");
 
         assertGood(
@@ -63,12 +60,18 @@ class SystemFaultsIT {
                 """,
                 new ProcessOptions(new Program.RaftKv(), NetworkKind.PROXY, ClockKind.SERVER, logs));
 
-        assertThat(Files.readString(MOUNTS)).isEqualTo(mounts);
         var printed = new StringBuilder();
         for (String server : List.of("n1", "n2", "n3")) {
             printed.append(Files.readString(logs.resolve(server + ".log")));
         }
         assertThat(printed).contains("refusing writes", "disk has room again");
+    }
+
+    @Test
+    @Tag("root")
+    void serversKeepAcknowledgedWritesWhenAllLosePower() {
+        assumeTrue(LoopDisks.whyUnavailable().isEmpty(), LoopDisks.whyUnavailable());
+        assertGood("append", "power-loss-all", "5000ms power-loss-all start power-loss all\n", ProcessOptions.USUAL);
     }
 
     @Test

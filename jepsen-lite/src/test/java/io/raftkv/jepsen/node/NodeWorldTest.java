@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -18,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +66,23 @@ class NodeWorldTest {
         assertThat(first.timing()).isEqualTo(Timing.VIRTUAL);
         assertThat(run(WITH_TICKS + UNIQUE + "serve generate").result().history())
                 .isEqualTo(first.result().history());
+    }
+
+    @Test
+    @Tag("root")
+    void onlyFsyncedFilesSurviveAPowerLoss() {
+        assumeTrue(LoopDisks.whyUnavailable().isEmpty(), LoopDisks.whyUnavailable());
+        String loss = "900ms power-loss start power-loss all\n1000ms power-loss end restart all";
+        String script = WITH_TICKS + """
+                generate() { echo >>count; SYNC count .; reply '"type":"generate_ok","id":"'${PWD##*/}-$(wc -l <count)'"'; }
+                serve generate
+                """;
+        var limit = Duration.ofMinutes(10);
+
+        assertThat(run(script.replace("SYNC", "sync"), loss, limit).result().isGood())
+                .isTrue();
+        assertThat(run(script.replace("SYNC", "true"), loss, limit).result().isViolated())
+                .isTrue();
     }
 
     @Test

@@ -32,10 +32,11 @@ class FaultsPageTest {
                                 fault.name(),
                                 fault.description(),
                                 mark(Nemeses.all().contains(fault)),
-                                fault.name().equals("disk-full")
-                                        ? "as root"
-                                        : mark(withProcesses.contains(fault.name())),
-                                mark(NodeWorld.nemeses().contains(fault.name())))));
+                                mark(
+                                        fault,
+                                        withProcesses.contains(fault.name())
+                                                || ProcessDraw.MOUNTING.contains(fault.name())),
+                                mark(fault, NodeWorld.nemeses().contains(fault.name())))));
 
         String page = Files.readString(Path.of("docs/faults.md"));
         assertThat(page).contains(HEADER);
@@ -43,6 +44,10 @@ class FaultsPageTest {
         String right = page.substring(0, start) + table + page.substring(page.indexOf("\n\n", start) + 1);
         Files.writeString(Path.of("target/faults.md"), right);
         assertThat(page).as("copy target/faults.md to docs/faults.md").isEqualTo(right);
+    }
+
+    private static String mark(Nemesis fault, boolean works) {
+        return works && ProcessDraw.MOUNTING.contains(fault.name()) ? "with root" : mark(works);
     }
 
     private static String mark(boolean works) {

@@ -3,6 +3,8 @@ package io.raftkv.jepsen.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.process.ProcessOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +86,13 @@ class SystemFileTest {
             consistency: serializable       | checks 'linearizable'
             faults: [kill, partitions]      | unknown fault 'partitions'
             faults: primaries               | add leader
+            overrides: {n4: {start: sh}}    | the servers are n1 to n3
+            overrides: {n1: {client: sh}}   | has no field 'client'
+            start-order: [n1]               | needs ready
+            stop: SIGKILL                   | one of SIGTERM, SIGINT
+            custom-faults: {kill: sh}       | the name of a built-in fault
+            custom-faults: {a: {end: sh}}   | begin
+            custom-faults: {a: {at: leader}} | add leader
             timeout: 5                      | such as 5s
             workload: g-set                 | has workload twice
             """)
@@ -113,6 +122,11 @@ class SystemFileTest {
         "etcd/system.yaml, etcd/client.py",
         "etcd/raft-kv.yaml, etcd/client.py",
         "redis/system.yaml, redis/client.py",
+        "redis-aof/system.yaml, redis-aof/client.py",
+        "postgresql/system.yaml, postgresql/client.py",
+        "keyspaces/system.yaml, keyspaces/client.py",
+        "etcd/operations.yaml, etcd/client.py",
+        "zookeeper/sequential.yaml, zookeeper/client.py",
         "zookeeper/reads.yaml, zookeeper/client.py",
         "zookeeper/writes.yaml, zookeeper/client.py",
         "ratis/system.yaml, http_client.py",
@@ -124,5 +138,26 @@ class SystemFileTest {
         assertThat(Files.readAllLines(examples.resolve(file)).size()
                         + Files.readAllLines(examples.resolve(client)).size())
                 .isLessThanOrEqualTo(80);
+    }
+
+    @Test
+    void aSearchOwesTheFaultsForWhichTheFileHasCommandsOrAClaim() throws IOException {
+        var system = read(PLAIN + "stop: int\nupgrade: sh\ncustom-faults: {failover: sh}\nwrites-resume-within: 8s");
+
+        assertThat(new SystemWorld(system, ProcessOptions.NetworkKind.NAMESPACES, null).kinds(3))
+                .endsWith("graceful-stop", "rolling-upgrade", "custom:failover", "rolling-outage");
+        assertThat(system.test("rolling-outage", 1).schedule().toString())
+                .hasLineCount(12)
+                .startsWith("5000ms rolling-outage start kill S1\n15000ms rolling-outage end restart S1");
+    }
+
+    @Test
+    void actionsSurviveTheTextOfASchedule() throws IOException {
+        var system = read(PLAIN + "custom-faults: {failover: sh}");
+        Schedule schedule = system.test(system.qualified("failover+graceful-stop+disk-truncate"), 1)
+                .schedule();
+
+        assertThat(schedule.toString()).contains("custom:failover start at S");
+        assertThat(Schedule.parse(schedule.toString())).isEqualTo(schedule);
     }
 }

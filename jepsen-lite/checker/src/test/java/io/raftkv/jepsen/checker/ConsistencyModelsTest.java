@@ -33,7 +33,7 @@ class ConsistencyModelsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SNAPSHOT_ISOLATION", "SERIALIZABLE"})
+    @EnumSource(names = {"SNAPSHOT_ISOLATION", "REPEATABLE_READ", "SERIALIZABLE"})
     void verdictIsThatOfTryingAllOrdersAndSnapshots(ConsistencyModel model) throws UnsuitableEventException {
         int good = 0;
         for (long seed = 1; seed <= 4_000; seed++) {
