@@ -216,8 +216,8 @@
         <targetPath>io/raftkv/raft/playback/source</targetPath>
         <includes>
           <include>io/raftkv/raft/core/*.java</include>
-          <include>io/raftkv/raft/node/Applier.java</include>
-          <include>io/raftkv/raft/node/LogWriter.java</include>
+          <include>io/raftkv/raft/node/pipeline/Applier.java</include>
+          <include>io/raftkv/raft/node/pipeline/LogWriter.java</include>
         </includes>
       </resource>
     </resources>

@@ -82,7 +82,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.OutgoingSnapshots",
+                            "node.snapshot.OutgoingSnapshots",
                             "listener.report(new Input.SnapshotTransferEnded(transfer.request()));",
                             "if (transfer.isComplete()) {\n"
                                     + " listener.report(new Input.SnapshotTransferEnded(transfer.request()));\n"
@@ -104,8 +104,8 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.ConsensusLoop",
-                            "Math.min(commitIndex, unfinishedWrites.lastIndexNotCovered())",
+                            "node.pipeline.EffectDispatcher",
+                            "Math.min(commitIndex, parts.unfinishedWrites.lastIndexNotCovered())",
                             "commitIndex")),
             // A client repeats a write that takes effect later, so it takes effect twice. The leader is slow or cut
             // off, but the follower that has forwarded the write to it still follows it when the request times out.
@@ -114,7 +114,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.PendingProposals",
+                            "node.request.PendingProposals",
                             "new RaftException.OutcomeUnknown(\"no answer",
                             "new RaftException.NoLeader(\"no answer")),
             // A server fails when a follower needs an entry that should still be there, and does not start again. Its
@@ -174,7 +174,7 @@ final class ConsensusMistakes {
                     "reads that were answered still count as waiting",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.PendingReads", "size -= granted.reads().size();", "")),
+                    ofCore("node.request.PendingReads", "size -= granted.reads().size();", "")),
             // The cluster never elects a leader again. One of two members leads and is removed, and loses its
             // connection or crashes after it has appended the last step of the change and before the other member has
             // received it.
@@ -196,7 +196,7 @@ final class ConsensusMistakes {
                     "a received snapshot that is not needed any more blocks all later ones",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.ConsensusLoop", "snapshots.notNeeded(request);", "")),
+                    ofCore("node.pipeline.EffectDispatcher", "parts.snapshots.notNeeded(request);", "")),
             // The leader fails while it brings a follower up to date. It was restarted, so it reads the entries from
             // its log, and clients are writing.
             Mutant.of(
@@ -210,27 +210,27 @@ final class ConsensusMistakes {
                     "the entries before a snapshot are applied again after it",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.Applier", "gathered.clear();", "")),
+                    ofCore("node.pipeline.Applier", "gathered.clear();", "")),
             // A client waits for an answer for ever. There is no leader, an earlier request has timed out, and no
             // client sends another write to this server.
             Mutant.of(
                     "only the first of several waiting proposals times out",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.PendingProposals", "expireAt = Math.min(expireAt, next.deadline());", "")),
+                    ofCore("node.request.PendingProposals", "expireAt = Math.min(expireAt, next.deadline());", "")),
             // Reads get no answer. The leader has changed while they waited for it.
             Mutant.of(
                     "reads that were sent to a lost leader are forgotten",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.PendingReads", "asked.values().forEach(lost -> waiting.addAll(lost.reads()));", "")),
+                    ofCore("node.request.PendingReads", "asked.values().forEach(lost -> waiting.addAll(lost.reads()));", "")),
             // Reads time out in a healthy cluster. The message to the leader, or its answer, was lost.
             Mutant.of(
                     "a read whose message was lost is not sent again",
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.PendingReads",
+                            "node.request.PendingReads",
                             "Math.min(now + retryNanos, reads.getFirst().deadline())",
                             "reads.getFirst().deadline()")),
             // A server refuses to start, because its log is incomplete. It crashes while it replaces its log by one

@@ -22,7 +22,7 @@ final class DrilledMistakes {
             bug(
                     "inbox closed after install",
                     "raft-core",
-                    "raft.node.SnapshotLoop",
+                    "raft.node.snapshot.SnapshotLoop",
                     "submit(incoming::reopen);",
                     "submit(incoming::close);"),
             bug(
@@ -166,13 +166,13 @@ final class DrilledMistakes {
             bug(
                     "heartbeat ack overtakes fsync",
                     "raft-core",
-                    "raft.node.ConsensusLoop",
+                    "raft.node.pipeline.EffectDispatcher",
                     "effects.writes().isEmpty() && unfinishedWrites.isEmpty();",
                     "effects.writes().isEmpty();"),
             bug(
                     "proposals resent to next leader",
                     "raft-core",
-                    "raft.node.PendingProposals",
+                    "raft.node.request.PendingProposals",
                     "for (Pending<R> lost : handed.values()) {\n"
                             + "            fail(lost, new RaftException.OutcomeUnknown(\"the leader was lost before it answered the proposal\"));\n"
                             + "        }",

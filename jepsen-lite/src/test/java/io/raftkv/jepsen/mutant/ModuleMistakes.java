@@ -26,7 +26,7 @@ final class ModuleMistakes {
             bug(
                     "proposals sent to a lost leader are sent again to the next one",
                     "raft-core",
-                    "raft.node.PendingProposals",
+                    "raft.node.request.PendingProposals",
                     "        for (Pending<R> lost : handed.values()) {\n"
                             + "            fail(lost, new RaftException.OutcomeUnknown(\"the leader was lost before it answered the proposal\"));\n"
                             + "        }\n",

@@ -58,7 +58,7 @@ final class Mutants {
                     Trial.of("register", "partition-half+kill"),
                     5,
                     ofCore(
-                            "node.Applier",
+                            "node.pipeline.Applier",
                             "boolean ready = next.readIndex() <= appliedIndex;",
                             "boolean ready = true;")),
             Mutant.of(Mistakes.LEASE_TOO_LONG, Trial.of("register", "slow-leader.txt"), 10)
@@ -119,14 +119,14 @@ final class Mutants {
                             "proposals sent to a lost leader are proposed again (retried-write-twice)",
                             Trial.of("append", "primaries+slow-link"),
                             10,
-                            ofCore("node.PendingProposals", LOSES_LEADER, "held.add(lost);"))
+                            ofCore("node.request.PendingProposals", LOSES_LEADER, "held.add(lost);"))
                     .foundBy(3),
             Mutant.of(
                             "proposals sent to a lost leader are reported as failed",
                             Trial.of("set", "duplicate+partition-half").seconds(60),
                             10,
                             ofCore(
-                                    "node.PendingProposals",
+                                    "node.request.PendingProposals",
                                     LOSES_LEADER,
                                     "fail(lost, new RaftException.NoLeader(\"lost\"));"))
                     .foundBy(2),

@@ -4,10 +4,10 @@ package io.raftkv.client.ctl;
  * A task that runs when the process is ended with a signal, such as releasing a lock, so that the next client need
  * not wait for the lease.
  */
-final class AtExit {
+public final class AtExit {
     private final Thread hook;
 
-    AtExit(Runnable task) {
+    public AtExit(Runnable task) {
         hook = new Thread(task, "exit");
         Runtime.getRuntime().addShutdownHook(hook);
     }
@@ -17,7 +17,7 @@ final class AtExit {
      *
      * @return false if the process is ending, and the task has been done
      */
-    boolean cancel() throws InterruptedException {
+    public boolean cancel() throws InterruptedException {
         try {
             return Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException exiting) {

@@ -1,5 +1,6 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvException;
 import io.raftkv.client.ctl.diagnose.Finding;

@@ -1,5 +1,26 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.ctl.cluster.AlarmCommand;
+import io.raftkv.client.ctl.kv.CompactionCommand;
+import io.raftkv.client.ctl.cluster.DefragCommand;
+import io.raftkv.client.ctl.kv.DelCommand;
+import io.raftkv.client.ctl.kv.ElectCommand;
+import io.raftkv.client.ctl.cluster.EndpointCommand;
+import io.raftkv.client.ctl.kv.GetCommand;
+import io.raftkv.client.ctl.kv.HistoryCommand;
+import io.raftkv.client.ctl.keyspace.KeyspaceCommand;
+import io.raftkv.client.ctl.kv.LeaseCommand;
+import io.raftkv.client.ctl.kv.LockCommand;
+import io.raftkv.client.ctl.kv.MakeMirrorCommand;
+import io.raftkv.client.ctl.cluster.MemberCommand;
+import io.raftkv.client.ctl.cluster.MembersCommand;
+import io.raftkv.client.ctl.cluster.MoveLeaderCommand;
+import io.raftkv.client.ctl.kv.PutCommand;
+import io.raftkv.client.ctl.backup.SnapshotCommands;
+import io.raftkv.client.ctl.cluster.StatusCommand;
+import io.raftkv.client.ctl.kv.TxnCommand;
+import io.raftkv.client.ctl.kv.UndoCommand;
+import io.raftkv.client.ctl.kv.WatchKeysCommand;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
@@ -240,12 +261,12 @@ public final class Kvctl {
                 .addSubcommand(new CommandLine.HelpCommand());
     }
 
-    KvClient connect() {
+    public KvClient connect() {
         return connect(endpoints);
     }
 
     /** Connects to other members of the same cluster. */
-    KvClient connect(List<Endpoint> others) {
+    public KvClient connect(List<Endpoint> others) {
         return connectAs(others, null);
     }
 
@@ -254,11 +275,11 @@ public final class Kvctl {
     }
 
     /** Connects without {@code --keyspace}. */
-    KvClient connectToFirstKeyspace() {
+    public KvClient connectToFirstKeyspace() {
         return connectToFirstKeyspace(endpoints);
     }
 
-    KvClient connectToFirstKeyspace(List<Endpoint> others) {
+    public KvClient connectToFirstKeyspace(List<Endpoint> others) {
         return connectTo("", others);
     }
 
@@ -271,7 +292,7 @@ public final class Kvctl {
      * The beginning of a command that reaches the same cluster and keyspace, without the password. A revision
      * means something else in any other.
      */
-    String toSameStore() {
+    public String toSameStore() {
         var login = credentials();
         // An empty flag must be repeated if it has overridden the variable.
         boolean needsKeyspace = !keyspace.isEmpty() || System.getenv("RAFTKV_KEYSPACE") != null;
@@ -285,15 +306,15 @@ public final class Kvctl {
     }
 
     /** The value of {@code --keyspace}; empty without it. */
-    String keyspace() {
+    public String keyspace() {
         return keyspace;
     }
 
-    Duration timeout() {
+    public Duration timeout() {
         return timeout;
     }
 
-    List<Endpoint> endpoints() {
+    public List<Endpoint> endpoints() {
         return endpoints;
     }
 
@@ -325,7 +346,7 @@ public final class Kvctl {
      * @param name its value, a name and possibly a password
      * @param password the value of the option for the password, or null
      */
-    Credentials credentials(String option, String name, @Nullable String password) {
+    public Credentials credentials(String option, String name, @Nullable String password) {
         int colon = password == null ? name.indexOf(':') : -1;
         if (colon == 0) {
             throw new ParameterException(spec.commandLine(), option + ": the name is empty");
@@ -345,7 +366,7 @@ public final class Kvctl {
      * @param login the user there, or null
      * @param name the keyspace there, or empty
      */
-    KvClient connect(List<Endpoint> others, Optional<TlsConfig> secured, @Nullable Credentials login, String name) {
+    public KvClient connect(List<Endpoint> others, Optional<TlsConfig> secured, @Nullable Credentials login, String name) {
         var config = KvClientConfig.of(others);
         try {
             config = config.withKeyspace(name);
@@ -366,7 +387,7 @@ public final class Kvctl {
     }
 
     /** Encodes the characters of an argument into the bytes that the user typed. */
-    Charset words() {
+    public Charset words() {
         return words;
     }
 
@@ -375,7 +396,7 @@ public final class Kvctl {
      *
      * @throws ParameterException if the bytes that the user typed are not UTF-8
      */
-    String text(String word, CommandLine command) {
+    public String text(String word, CommandLine command) {
         var text = new String(word.getBytes(words), StandardCharsets.UTF_8);
         try {
             BadUsage.requireUtf8(List.of(text));
@@ -385,32 +406,31 @@ public final class Kvctl {
         }
     }
 
-    InputStream in() {
+    public InputStream in() {
         return in;
     }
 
     /** The requested format, or null. */
-    @Nullable
-    Style style() {
+    public @Nullable Style style() {
         return style;
     }
 
-    PrintStream out() {
+    public PrintStream out() {
         return out;
     }
 
     /** Prints a line of the result, in UTF-8 whatever the locale is. */
-    void println(String line) {
+    public void println(String line) {
         out.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** A key or a value as part of a line. */
-    String printable(ByteString bytes) {
+    public String printable(ByteString bytes) {
         return ControlCharacters.escape(hex ? ByteFormat.HEX.of(bytes) : bytes);
     }
 
     /** The requested format, or {@code otherwise} if none was requested. */
-    OutputFormat format(Style otherwise) {
+    public OutputFormat format(Style otherwise) {
         ByteFormat text = hex ? ByteFormat.HEX : ByteFormat.RAW;
         return switch (style == null ? otherwise : style) {
             case SIMPLE -> new SimpleFormat(out, text);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Unmatched;
  * write a server's data. The start script says where it is.
  */
 @Command(description = "Runs the command of 'kvutl snapshot' with this name; see its --help.")
-final class KvutlCommand extends Subcommand implements Callable<Integer> {
+public final class KvutlCommand extends Subcommand implements Callable<Integer> {
     /** The system property with the path of {@code kvutl}. */
     private static final String PATH = "raftkv.kvutl";
 

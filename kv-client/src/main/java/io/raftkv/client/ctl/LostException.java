@@ -3,10 +3,10 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.HeldLock;
 
 /** A command has lost or lacks what it relies on, such as a lock or a history. The message is meant for the user. */
-final class LostException extends RuntimeException {
+public final class LostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    LostException(String message) {
+    public LostException(String message) {
         super(message);
     }
 
@@ -16,7 +16,7 @@ final class LostException extends RuntimeException {
      * @return the exit code after a signal
      * @throws LostException with this message and the reason if the lock was lost
      */
-    static int awaitLoss(HeldLock lock, String message) throws InterruptedException {
+    public static int awaitLoss(HeldLock lock, String message) throws InterruptedException {
         var atExit = new AtExit(lock::close);
         lock.lost().join();
         if (atExit.cancel()) {

@@ -9,28 +9,28 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command below {@link Kvctl}. If it only has subcommands, it needs no action: picocli then asks for one of them. */
-abstract class Subcommand {
+public abstract class Subcommand {
 
     @Spec
-    CommandSpec spec = CommandSpec.create();
+    public CommandSpec spec = CommandSpec.create();
 
     /** The options that all commands share, and the connections that these describe. */
-    final Kvctl kvctl() {
+    public final Kvctl kvctl() {
         return (Kvctl) spec.root().userObject();
     }
 
     /** For warnings and progress, which are not part of the result. */
-    final PrintWriter err() {
+    public final PrintWriter err() {
         return spec.commandLine().getErr();
     }
 
     /** An error that ends the command with exit status 2. */
-    final ParameterException badUsage(String message) {
+    public final ParameterException badUsage(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 
     /** Connects, lets {@code request} print its result in the requested or else the simple format, and returns exit code 0. */
-    final int print(BiConsumer<KvClient, OutputFormat> request) {
+    public final int print(BiConsumer<KvClient, OutputFormat> request) {
         try (var client = kvctl().connect()) {
             request.accept(client, kvctl().format(Style.SIMPLE));
         }

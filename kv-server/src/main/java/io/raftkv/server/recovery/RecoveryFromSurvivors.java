@@ -1,6 +1,6 @@
 package io.raftkv.server.recovery;
 
-import io.raftkv.client.ctl.BackupCatalog;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.ctl.Escapes;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;

@@ -120,13 +120,8 @@ final class Frames {
 
     /** Moves {@code length} bytes, at most {@link #MAX_PAYLOAD}, from {@code source} into a frame. */
     void data(int stream, ByteBuf source, int length, boolean endsStream) {
-        var frame = begin(length, Http2FrameTypes.DATA, endsStream ? Http2Flags.END_STREAM : 0, stream);
-        if (source.hasArray()) { // Netty would first wrap both buffers in those of the JDK
-            frame.writeBytes(source.array(), source.arrayOffset() + source.readerIndex(), length);
-            source.skipBytes(length);
-        } else {
-            frame.writeBytes(source, length);
-        }
+        begin(length, Http2FrameTypes.DATA, endsStream ? Http2Flags.END_STREAM : 0, stream)
+                .writeBytes(source, length);
     }
 
     private ByteBuf begin(int length, byte type, int flags, int stream) {

@@ -64,22 +64,15 @@ final class OutgoingCall<Q, A> extends ClientCall<Q, A> {
         withStream(open -> open.request(messages));
     }
 
-    /** Like {@link #withStream}, without a lambda for each message. */
     @Override
     public void sendMessage(Q message) {
-        if (stream == null) {
-            postponed.add(open -> write(message, open));
-        } else {
-            write(message, stream);
-        }
-    }
-
-    private void write(Q message, Stream open) {
-        open.send(new Stream.Data(
-                GrpcFraming.frame(
-                        method.streamRequest(message), open.connection().allocator()),
-                false));
-        open.flush();
+        withStream(open -> {
+            open.send(new Stream.Data(
+                    GrpcFraming.frame(
+                            method.streamRequest(message), open.connection().allocator()),
+                    false));
+            open.flush();
+        });
     }
 
     @Override

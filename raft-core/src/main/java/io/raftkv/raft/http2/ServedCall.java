@@ -169,19 +169,10 @@ final class ServedCall<Q, A> extends Stream {
         checkTrailers(id(), headers, isLast);
     }
 
-    /** Like {@link #tell}, without a lambda for each message. */
     @Override
     void onMessage(InputStream message) {
-        if (status != null) {
-            return;
-        }
-        var previous = context.attach();
-        try {
-            listener.onMessage(method.parseRequest(message));
-        } catch (RuntimeException | Error fault) {
-            fail(fault);
-        } finally {
-            context.detach(previous);
+        if (status == null) {
+            tell(service -> service.onMessage(method.parseRequest(message)));
         }
     }
 
@@ -238,18 +229,14 @@ final class ServedCall<Q, A> extends Stream {
         try {
             event.accept(listener);
         } catch (RuntimeException | Error fault) {
-            fail(fault);
+            LOG.error("a call failed because of an internal error method={}", method.getFullMethodName(), fault);
+            if (!hasEnded()) {
+                onBadMessage(Status.UNKNOWN
+                        .withDescription("Application error processing RPC")
+                        .withCause(fault));
+            }
         } finally {
             context.detach(previous);
-        }
-    }
-
-    private void fail(Throwable fault) {
-        LOG.error("a call failed because of an internal error method={}", method.getFullMethodName(), fault);
-        if (!hasEnded()) {
-            onBadMessage(Status.UNKNOWN
-                    .withDescription("Application error processing RPC")
-                    .withCause(fault));
         }
     }
 

@@ -8,7 +8,7 @@ public interface LoopBody {
     long WHEN_WOKEN = Long.MAX_VALUE;
 
     /**
-     * Does all queued work. Must not throw; see {@link FailStop} for bodies that can fail.
+     * Does all queued work. Must not throw; see {@code FailStop} for bodies that can fail.
      *
      * @param now monotonic time in nanoseconds
      * @return the time at which to run again even if the loop is not woken, or {@link #WHEN_WOKEN}

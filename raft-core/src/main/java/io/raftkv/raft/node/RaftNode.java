@@ -1,5 +1,11 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.node.pipeline.Pipeline;
+import io.raftkv.raft.node.pipeline.Shutdown;
+import io.raftkv.raft.node.request.ClientRequests;
+import io.raftkv.raft.node.request.CommandLimit;
+import io.raftkv.raft.node.request.ObservedAnswer;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.common.Payloads;
 import io.raftkv.common.Uninterrupted;
@@ -43,18 +49,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode<R> implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-
     private final Environment environment;
     private final RaftStorage storage;
-    private final ConsensusLoop<R> consensus;
+    private final Pipeline<R> pipeline;
     private final CommandLimit limit;
     private final RaftMetrics metrics;
     private final Runnable countFailedProposal;
-    private final CompletableFuture<Void> failure = new CompletableFuture<>();
-    private final AtomicReference<@Nullable Throwable> failureCause = new AtomicReference<>();
-    private final AtomicBoolean closing = new AtomicBoolean();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Shutdown shutdown;
 
     /** Null if the node's loops complete the futures. */
     private volatile @Nullable Executor callbacks;
@@ -62,6 +63,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private RaftNode(
             RaftNodeConfig config, Environment environment, StateMachine<R> stateMachine, MeterRegistry registry) {
         this.environment = environment;
+        this.shutdown = new Shutdown(config.raft().self(), environment, this::closeParts);
         this.limit = new CommandLimit(
                 config.maxCommandBytes(), environment.transport().maxPayloadBytes(), this::status);
         this.storage = RaftStorage.open(
@@ -71,7 +73,7 @@ public final class RaftNode<R> implements AutoCloseable {
         try {
             this.metrics = new RaftMetrics(registry);
             this.countFailedProposal = metrics::proposalFailed;
-            this.consensus = new ConsensusLoop<>(config, environment, storage, stateMachine, metrics, this::fail);
+            this.pipeline = new Pipeline<>(config, environment, storage, stateMachine, metrics, shutdown::fail);
         } catch (RuntimeException | Error e) {
             storage.close();
             throw e;
@@ -89,7 +91,7 @@ public final class RaftNode<R> implements AutoCloseable {
             RaftNodeConfig config, Environment environment, StateMachine<R> stateMachine, MeterRegistry registry) {
         var node = new RaftNode<>(config.fittedTo(environment.transport()), environment, stateMachine, registry);
         try {
-            node.consensus.start();
+            node.pipeline.start();
         } catch (RuntimeException | Error e) { // such as a port in use
             node.close();
             throw e;
@@ -185,7 +187,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * RaftNodeConfig#persistEvery()}. A follower that lags behind may then need a snapshot. Returns at once.
      */
     public void persist() {
-        consensus.persist();
+        pipeline.persist();
     }
 
     /**
@@ -201,7 +203,7 @@ public final class RaftNode<R> implements AutoCloseable {
         if (fromIndex < 1) {
             throw new IllegalArgumentException("fromIndex must be at least 1, not " + fromIndex);
         }
-        return consensus.readLog(fromIndex, maxBytes);
+        return pipeline.readLog(fromIndex, maxBytes);
     }
 
     /**
@@ -209,15 +211,15 @@ public final class RaftNode<R> implements AutoCloseable {
      * loop answers it.
      */
     private <T> CompletableFuture<T> submit(ClientRequests.Arrival<R> request, CompletableFuture<T> answer) {
-        boolean queued = consensus.take(request);
-        boolean stopped = closing.get() || failureCause.get() != null;
+        boolean queued = pipeline.take(request);
+        boolean stopped = shutdown.hasBegun();
         if (!queued) {
             request.answer()
                     .completeExceptionally(
-                            stopped ? stopped() : consensus.requests().overloaded());
+                            stopped ? shutdown.reason() : pipeline.requests().overloaded());
         } else if (stopped) {
             // Requests that the loop has already taken may be in a log, so the loop answers them.
-            consensus.requests().refuseArrivals(stopped());
+            pipeline.requests().refuseArrivals(shutdown.reason());
         }
         Executor executor = callbacks;
         return executor == null ? answer : ObservedAnswer.completedOn(executor, answer);
@@ -234,14 +236,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Tells a listener of the leader, the role, the term and the members, from now until the node is closed. */
     public void addListener(RaftListener listener) {
-        consensus.addListener(listener);
-    }
-
-    private RaftException.Stopped stopped() {
-        Throwable cause = failureCause.get();
-        return cause == null
-                ? new RaftException.Stopped("the server stopped")
-                : new RaftException.Stopped("the server stopped because it failed: " + cause, cause);
+        pipeline.addListener(listener);
     }
 
     /**
@@ -252,17 +247,18 @@ public final class RaftNode<R> implements AutoCloseable {
      * {@code Stopped} if the node is closed first.
      */
     public CompletionStage<Void> participation() {
-        return consensus.participation().beginning();
+        // Each caller gets its own future, so that the timeout of one does not fail the others.
+        return ObservedAnswer.completedOn(Runnable::run, pipeline.wipedServer().beginning());
     }
 
     /** The status of this node as of its last turn. A closed node neither leads nor knows a leader. */
     public RaftStatus status() {
-        return consensus.status();
+        return pipeline.status();
     }
 
     /** The term in {@link #status()}. Cheaper than that method, for callers that need it for each request. */
     public long term() {
-        return consensus.term();
+        return pipeline.term();
     }
 
     /**
@@ -270,7 +266,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * refused because of the disks of other servers.
      */
     public String diskShortage() {
-        return consensus.diskShortage();
+        return pipeline.diskShortage();
     }
 
     /**
@@ -278,7 +274,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * seconds, as every server does under load.
      */
     public long entriesBehind() {
-        return consensus.entriesBehind();
+        return pipeline.entriesBehind();
     }
 
     /**
@@ -286,7 +282,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * servers. They count as down. Replace them: their data is an older copy, or their disk ignores fsync.
      */
     public Set<Long> peersWithLostEntries() {
-        return consensus.peersWithLostEntries();
+        return pipeline.peersWithLostEntries();
     }
 
     /**
@@ -294,7 +290,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * progress. The difference between two calls tells how much of the time between them the disk was busy.
      */
     public long diskNanos() {
-        return consensus.diskNanos();
+        return pipeline.diskNanos();
     }
 
     /**
@@ -303,7 +299,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * cancel it, not even with {@code orTimeout}.
      */
     public CompletionStage<Void> failure() {
-        return failure;
+        return shutdown.failure();
     }
 
     /**
@@ -311,52 +307,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * between the events of a simulation.
      */
     public Raft raft() {
-        return consensus.raft();
-    }
-
-    /**
-     * Called by the loop that failed, which has stopped already. A separate loop stops the others, because stopping
-     * waits for them.
-     */
-    private void fail(Throwable cause) {
-        if (!failureCause.compareAndSet(null, cause)) {
-            return;
-        }
-        try {
-            LOG.error(
-                    "node failed and no longer answers requests; fix the cause, then restart this server. server={} cause={}",
-                    Long.toHexString(status().self()),
-                    cause.getMessage() == null ? cause.toString() : cause.getMessage(),
-                    // The message of such an exception is meant for operators and says everything.
-                    cause instanceof StorageException && cause.getCause() == null ? null : cause);
-            new Stop(cause).loop.start();
-        } catch (RuntimeException | Error noMeansToStop) {
-            // There is no memory for a thread, for instance. The owner must close the node.
-            failure.completeExceptionally(cause);
-        }
-    }
-
-    /** Closes the node after a failure. Runs on its own loop, which then ends. */
-    private final class Stop implements LoopBody {
-
-        private final Throwable cause;
-        private final Loop loop;
-
-        Stop(Throwable cause) {
-            this.cause = cause;
-            this.loop = environment.newLoop("raft-stop", this);
-        }
-
-        @Override
-        public long run(long now) {
-            try {
-                close();
-                loop.close();
-            } finally {
-                failure.completeExceptionally(cause);
-            }
-            return WHEN_WOKEN;
-        }
+        return pipeline.raft();
     }
 
     /**
@@ -367,27 +318,19 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     @Override
     public void close() {
-        Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : this::closeParts);
+        shutdown.close();
     }
 
     private void closeParts() {
         try {
             environment.transport().close();
             try (storage) {
-                consensus.close(stopped());
+                pipeline.close(shutdown.reason());
             }
         } finally {
             metrics.removeGauges();
-            closed.countDown();
-            consensus.participation().stop(stopped()); // last, because a dependent action may call this method
-        }
-    }
-
-    private void awaitClosed() {
-        try {
-            closed.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            shutdown.markClosed();
+            pipeline.wipedServer().stop(shutdown.reason()); // last, because a dependent action may call this method
         }
     }
 

@@ -218,11 +218,6 @@ public record RaftNodeConfig(
         });
     }
 
-    /** The core counts as started this much earlier, and so its first election comes sooner. */
-    long headStartNanos(Environment environment) {
-        boolean mayHavePromised = raft.readPolicy() instanceof ReadPolicy.Lease;
-        return mayHavePromised ? 0 : environment.headStart().toNanos();
-    }
 
     /** The settings that a {@code with} method can change. */
     private final class Draft {

@@ -35,55 +35,7 @@ public record RaftStatus(
         boolean configurationIsCommitted,
         List<PeerProgress> progress) {
 
-    /** The status of a core whose state machine contains the entries up to {@code appliedIndex}. */
-    static RaftStatus of(Raft raft, long appliedIndex) {
-        return new RaftStatus(
-                raft.self(),
-                raft.role(),
-                raft.currentTerm(),
-                raft.leader(),
-                raft.log().firstIndex(),
-                raft.log().lastIndex(),
-                raft.log().commitIndex(),
-                appliedIndex,
-                raft.configuration(),
-                raft.log().configuration().index() <= raft.log().commitIndex(),
-                raft.progress());
-    }
 
-    /** Whether the log has never had an entry. A log that begins after entry 1 is that of a restored backup. */
-    boolean hasEmptyLog() {
-        return lastLogIndex < firstLogIndex && firstLogIndex <= 2;
-    }
 
-    /** A node that has stopped does not lead, and follows nobody. */
-    RaftStatus afterStop() {
-        return new RaftStatus(
-                self,
-                role == RoleName.LEADER ? RoleName.FOLLOWER : role,
-                term,
-                /* leader= */ 0,
-                firstLogIndex,
-                lastLogIndex,
-                commitIndex,
-                appliedIndex,
-                configuration,
-                configurationIsCommitted,
-                List.of());
-    }
 
-    RaftStatus withAppliedIndex(long newAppliedIndex) {
-        return new RaftStatus(
-                self,
-                role,
-                term,
-                leader,
-                firstLogIndex,
-                lastLogIndex,
-                commitIndex,
-                newAppliedIndex,
-                configuration,
-                configurationIsCommitted,
-                progress);
-    }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.node.loop.LoopPools;
+import io.raftkv.raft.node.loop.ThreadLoop;
 import com.sun.management.OperatingSystemMXBean;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;

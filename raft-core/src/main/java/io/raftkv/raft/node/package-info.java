@@ -11,8 +11,8 @@
  * io.raftkv.raft.node.InMemoryStateMachine}, and chooses an {@link io.raftkv.raft.node.Environment}: {@link
  * io.raftkv.raft.node.SystemEnvironment} or a simulated one.
  *
- * <p>A node may share its process with other groups. {@code Hosting} then chooses another {@code DurableLog} and
- * {@code Pacing}; a first reading can skip their implementations except for {@code OwnLog}.
+ * <p>A node may share its process with other groups. {@code Hosting} then chooses another {@code LogFsync} and
+ * {@code Pacing}; a first reading can skip their implementations except for {@code DirectFsync}.
  *
  * <p>To observe the algorithm step by step, give the environment a {@link io.raftkv.raft.node.StepObserver}.
  */

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
 /** Each command waits for a permit. One that is not empty then throws. */
-record Gated(Semaphore gate) implements InMemoryStateMachine.State<Long> {
+public record Gated(Semaphore gate) implements InMemoryStateMachine.State<Long> {
 
     @Override
     public Long apply(ByteBuffer command) {

@@ -6,7 +6,7 @@ import io.raftkv.raft.transport.Transport;
 import java.util.Map;
 
 /** For a server that is alone. */
-final class NoNetwork implements Transport {
+public final class NoNetwork implements Transport {
     @Override
     public void start(Receiver receiver) {}
 

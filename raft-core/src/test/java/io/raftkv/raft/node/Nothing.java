@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.nio.ByteBuffer;
 
 /** For tests that apply no commands. */
-final class Nothing implements InMemoryStateMachine.State<Long> {
+public final class Nothing implements InMemoryStateMachine.State<Long> {
 
     @Override
     public Long apply(ByteBuffer command) {

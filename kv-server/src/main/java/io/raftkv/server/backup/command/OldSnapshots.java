@@ -1,6 +1,6 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.BackupCatalog;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.store.rocksdb.DirectoryTree;

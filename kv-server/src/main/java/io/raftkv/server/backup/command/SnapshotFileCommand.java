@@ -1,6 +1,6 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.BackupCatalog;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.ctl.HumanBytes;
 import io.raftkv.client.ctl.Style;
 import io.raftkv.client.ctl.Table;

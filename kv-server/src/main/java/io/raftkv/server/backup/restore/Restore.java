@@ -1,6 +1,6 @@
 package io.raftkv.server.backup.restore;
 
-import io.raftkv.client.ctl.BackupCatalog;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.raft.host.StoppedHost;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;

@@ -161,7 +161,7 @@ public final class ExplorerPage {
     private static Code withNode(Code code) {
         var files = new TreeMap<>(code.sources());
         for (String type : List.of("Applier", "LogWriter")) {
-            files.putIfAbsent(type, resource("source/io/raftkv/raft/node/" + type + ".java"));
+            files.putIfAbsent(type, resource("source/io/raftkv/raft/node/pipeline/" + type + ".java"));
         }
         return new Code(code.whose(), files);
     }

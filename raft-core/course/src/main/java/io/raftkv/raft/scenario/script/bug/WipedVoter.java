@@ -34,7 +34,7 @@ public final class WipedVoter implements Scenario {
                 start. Its message says what is missing and what to do: remove the member and add a new one, which gets
                 no vote before it has caught up. The guards are DataDirectory#prepare and LogFiles#deleteForgotten. If
                 the whole directory is missing, the server cannot know it, but the others can: they remember who has
-                taken part, and refuse a server that returns without data (Participation).
+                taken part, and refuse a server that returns without data (WipedServerGuard).
                 """);
     }
 

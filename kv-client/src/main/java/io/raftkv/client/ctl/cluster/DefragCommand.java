@@ -1,0 +1,46 @@
+package io.raftkv.client.ctl.cluster;
+
+import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.KvException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code kvctl defrag}. */
+@Command(
+        name = "defrag",
+        description =
+                "Returns the space of deleted data to the disk of each server, one after another. Large stores need"
+                        + " a longer --command-timeout.")
+public final class DefragCommand extends Subcommand implements Callable<Integer> {
+
+    @Mixin
+    private ClusterEndpoints endpoints = new ClusterEndpoints();
+
+    @Override
+    public Integer call() {
+        int failures = 0;
+        var all = endpoints.of(kvctl());
+        try (var client = kvctl().connect(all)) {
+            for (var endpoint : all) {
+                long start = System.nanoTime();
+                try {
+                    client.defragment(endpoint);
+                    kvctl().out()
+                            .println(
+                                    "Finished defragmenting etcd member[" + endpoint + "]. took " + millisSince(start));
+                } catch (KvException e) {
+                    failures++;
+                    err().println("Failed to defragment etcd member[" + endpoint + "]. took " + millisSince(start)
+                            + ". (" + e.getMessage() + ")");
+                }
+            }
+        }
+        return failures == 0 ? 0 : 1;
+    }
+
+    private static String millisSince(long start) {
+        return Duration.ofNanos(System.nanoTime() - start).toMillis() + "ms";
+    }
+}

@@ -1,0 +1,76 @@
+package io.raftkv.client.ctl.cluster;
+
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.format.EndpointHash;
+import io.raftkv.client.ctl.format.EndpointHealth;
+import io.raftkv.client.ctl.format.EndpointStatus;
+import io.raftkv.client.ctl.format.OutputFormat;
+import java.util.ArrayList;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kvctl endpoint ...}. */
+@Command(name = "endpoint", description = "Shows the state of the server at each endpoint.")
+public final class EndpointCommand extends Subcommand {
+
+    @Command(
+            description =
+                    "Checks whether each server is healthy: whether it answers a linearizable read, for which it needs"
+                            + " a leader and a majority, and whether the cluster has no alarm.")
+    int health(@Mixin ClusterEndpoints endpoints) {
+        var checked = new EndpointHealthCheck(kvctl()).of(endpoints.of(kvctl()));
+        kvctl().format(Style.SIMPLE).health(checked);
+        return checked.stream().allMatch(EndpointHealth::isHealthy) ? 0 : 1;
+    }
+
+    @Command(description = "Prints the status of each server. 'kvctl status' shows the main columns as a table.")
+    int status(@Mixin ClusterEndpoints endpoints) {
+        var answered = new ArrayList<EndpointStatus>();
+        var all = endpoints.of(kvctl());
+        try (var client = kvctl().connect(all)) {
+            for (var status : StatusCommand.statuses(client)) {
+                switch (status) {
+                    case EndpointStatus.Answered answer -> answered.add(answer);
+                    case EndpointStatus.Failed failed -> failed("status", failed.endpoint(), failed.reason());
+                }
+            }
+        }
+        kvctl().format(Style.SIMPLE).status(answered, OutputFormat.Columns.ALL);
+        return answered.size() == all.size() ? 0 : 1;
+    }
+
+    @Command(
+            description =
+                    "Prints a hash of each server's keys and its revision. Servers with the same keys have the same"
+                            + " hash, if they have applied the same compaction.")
+    int hashkv(
+            @Mixin ClusterEndpoints endpoints,
+            @Option(
+                            names = "--rev",
+                            paramLabel = "REVISION",
+                            defaultValue = "0",
+                            description = "The revision to hash. Default: the current one of each server")
+                    long revision) {
+        var hashes = new ArrayList<EndpointHash>();
+        var all = endpoints.of(kvctl());
+        try (var client = kvctl().connect(all)) {
+            for (var endpoint : all) {
+                try {
+                    hashes.add(new EndpointHash(endpoint, client.hashKv(endpoint, revision)));
+                } catch (KvException e) {
+                    failed("hash", endpoint, e.getMessage());
+                }
+            }
+        }
+        kvctl().format(Style.SIMPLE).hashes(hashes);
+        return hashes.size() == all.size() ? 0 : 1;
+    }
+
+    private void failed(String what, Endpoint endpoint, String reason) {
+        err().println("Failed to get the " + what + " of endpoint " + endpoint + " (" + reason + ")");
+    }
+}

@@ -1,0 +1,19 @@
+package io.raftkv.client.ctl.cluster;
+
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/** {@code kvctl members}. */
+@Command(name = "members", description = "Lists the members of the cluster.")
+public final class MembersCommand extends Subcommand implements Callable<Integer> {
+
+    @Override
+    public Integer call() {
+        try (var client = kvctl().connect()) {
+            kvctl().format(Style.TABLE).members(client.memberList());
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,78 @@
+package io.raftkv.client.ctl.keyspace;
+
+import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.HumanBytes;
+import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.Backups;
+import io.raftkv.client.KvClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What {@code keyspace restore} and {@code keyspace recover} have in common: their flags, and the upload. */
+final class RestoreFlags {
+    private static final long REPORT_EVERY_BYTES = 128 << 20;
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            description =
+                    "Raise the revision by this number, and compact up to there, so that programs which watch keys read them again.")
+    private @Nullable Long addedRevisions;
+
+    @Option(
+            names = "--raise-revision",
+            description =
+                    "The same, but above all revisions that clients may have seen. For recover, that is the default.")
+    private boolean raisesRevision;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--no-wait", description = KeyspaceCommand.NO_WAIT)
+    private boolean noWait;
+
+    @Option(names = "--dry-run", description = "Only show what would be done, and why.")
+    private boolean isDryRun;
+
+    /** See {@link Backups.Target#addedRevisions}. */
+    long addedRevisions(long byDefault) {
+        if (raisesRevision && addedRevisions != null) {
+            throw new ParameterException(spec.commandLine(), "give either --raise-revision or --bump-revision");
+        }
+        return raisesRevision ? Backups.ABOVE_ALL_REVISIONS : Objects.requireNonNullElse(addedRevisions, byDefault);
+    }
+
+    boolean isDryRun() {
+        return isDryRun;
+    }
+
+    /** Restores a snapshot, and waits until the keyspace has its replicas. A dry run does not read the file. */
+    void restore(Kvctl kvctl, KvClient client, Backups.Target target, Path file, PrintWriter errors)
+            throws IOException, InterruptedException {
+        var output = new KeyspaceOutput(kvctl, Style.SIMPLE);
+        if (isDryRun) {
+            output.steps(client.backups().dryRun(target));
+            output.done("This was a dry run; nothing has changed");
+            return;
+        }
+        long bytes = Files.size(file);
+        output.steps(client.backups().restore(target, file, sent -> {
+            if (sent % REPORT_EVERY_BYTES == 0) {
+                errors.println("sent " + HumanBytes.of(sent) + " of " + HumanBytes.of(bytes));
+            }
+        }));
+        if (!noWait) {
+            output.done(new KeyspaceProgress(client.keyspaces(), note -> errors.println(Escapes.of(note)))
+                    .untilCopied(target.name()));
+        }
+    }
+}

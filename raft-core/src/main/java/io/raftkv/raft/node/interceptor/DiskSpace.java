@@ -1,0 +1,213 @@
+package io.raftkv.raft.node.interceptor;
+
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.AppendEntriesResponse;
+import io.raftkv.raft.core.EntryType;
+import io.raftkv.raft.core.ForwardedProposals;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.storage.FreeSpace;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what a server accepts when its disk is nearly full, and informs the operator.
+ *
+ * <p>Without room, the server refuses its clients' writes and transfers its leadership. It still accepts entries from a
+ * leader, which has already accepted them itself, and may use the first quarter of the storage's reserve for them.
+ * Commands that free space, or that are needed to free space, may use three quarters, because a state machine that
+ * writes its state to disk, or a snapshot from the leader, may just have used half of the reserve. The rest is for
+ * writes that cannot be refused. When there is room again, the server accepts everything again without any action by
+ * the operator.
+ *
+ * <p>A server that has room refuses the same writes if {@link FullPeers} would keep them from being committed. The
+ * uncommitted entries of a leader that refuses writes may also use three quarters of a follower's reserve.
+ */
+public final class DiskSpace {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
+
+    /** How many attempts to transfer the leadership a server skips after the leadership has come back to it. */
+    private static final long TRIES_LEFT_OUT = 15;
+
+    private final FreeSpace space;
+    private final FullPeers peers;
+    private final ForwardedWrites forwarded = new ForwardedWrites();
+    private final Predicate<ByteBuffer> mayUseReserve;
+    private final Raft raft;
+    private final long reserveBytes;
+
+    /** How many bytes must be free for any write to be accepted. */
+    private final long neededBytes;
+
+    /** How often a leader without room tries to transfer its leadership. */
+    private final long handOverEveryNanos;
+
+    private boolean hadRoom = true;
+    private boolean lackedMajority;
+    private boolean ledWithoutRoom;
+    private long handOverAt;
+
+    /** @param mayUseReserve whether a command is accepted while others are refused */
+    public DiskSpace(
+            FreeSpace space,
+            Predicate<ByteBuffer> mayUseReserve,
+            RaftNodeConfig config,
+            Raft raft,
+            Environment environment) {
+        this.space = space;
+        this.peers = new FullPeers(raft, environment);
+        this.mayUseReserve = mayUseReserve;
+        this.raft = raft;
+        this.reserveBytes = config.storage().reserveBytes();
+        this.neededBytes = config.raft().windows().maxAppendBytes();
+        this.handOverEveryNanos = 2 * config.raft().electionTimeout().toNanos();
+    }
+
+    /** Whether this server's own disk has room for any write. Any thread may call it. */
+    public boolean hasRoom() {
+        return space.hasRoomFor(neededBytes);
+    }
+
+    /** Whether there is room for any write, here and on the servers that must store it too. */
+    boolean takesWrites() {
+        return hasRoom() && !peers.preventWrites();
+    }
+
+    /** Whether there is room for this command of a client. */
+    public boolean takes(ByteBuffer command) {
+        return takesWrites() || (hasRoomToFreeSpace() && mayUseReserve.test(command));
+    }
+
+    private boolean hasRoomToFreeSpace() {
+        return space.hasRoomFor(neededBytes, reserveBytes / 4 * 3);
+    }
+
+    private boolean takes(AppendEntries request) {
+        List<LogEntry> entries = request.entries();
+        return space.hasRoomFor(neededBytes, reserveBytes / 4)
+                || entries.stream().allMatch(entry -> entry.type() != EntryType.COMMAND || takes(entry.payload()))
+                || (hasRoomToFreeSpace() && hasLastWritesOfLeader(request));
+    }
+
+    /**
+     * A leader that refuses writes may have taken some before it knew of the full disks. Nothing can be deleted until they
+     * are committed, so they may use as much of the reserve as a deletion. Committed entries may not: a server that lacks
+     * them may be far behind, and needs its reserve for a snapshot.
+     */
+    private boolean hasLastWritesOfLeader(AppendEntries request) {
+        return peers.preventWrites() && request.entries().getLast().index() > request.leaderCommit();
+    }
+
+    /**
+     * The part of a peer's message that the core gets, or null if there is none. Entries that there is no room for are
+     * dropped, as if the network had lost them, and the leader resends them. Forwarded proposals are refused. Also exchanges
+     * the notices of {@link FullPeers}.
+     */
+    @Nullable
+    Message admit(Message message) {
+        if (peers.takeNotice(message)) {
+            return null;
+        }
+        if (message instanceof ForwardedProposals proposals) {
+            return admitForwarded(proposals);
+        }
+        if (takesWrites()) {
+            return message;
+        }
+        // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
+        boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
+        boolean tellsFollower = message instanceof AppendEntriesResponse && leadsTermOf(message);
+        if (tellsLeader || tellsFollower) {
+            peers.sendNotice(message);
+        }
+        return message instanceof AppendEntries request && !takes(request) ? null : message;
+    }
+
+    private @Nullable Message admitForwarded(ForwardedProposals message) {
+        var split = forwarded.split(message, this::takes);
+        // In an earlier term, this server may have taken a copy before it was restarted.
+        if (!split.refused().isEmpty() && leadsTermOf(message)) {
+            peers.sendNotice(message); // first, so that the follower knows the reason
+            peers.sendRefusal(message, split.refused());
+        }
+        return split.taken().isEmpty()
+                ? null
+                : new ForwardedProposals(message.from(), message.to(), message.term(), split.taken());
+    }
+
+    private boolean leadsTermOf(Message message) {
+        return raft.isLeader() && message.term() == raft.currentTerm();
+    }
+
+    /** Why a leader has refused a command for lack of room. One that may use the reserve is worth another try. */
+    public RaftException refusal(ByteBuffer command) {
+        return takes(command)
+                ? new RaftException.Overloaded("the leader has too many uncommitted entries"
+                        + (takesWrites() ? "" : ", or no room") + "; try again later")
+                : new RaftException.DiskFull(describe());
+    }
+
+    /** Why writes are refused, and what to do. */
+    public String describe() {
+        return hasRoom() && peers.preventWrites() ? peers.describe() : space.describe();
+    }
+
+    /** How much space is left here, and what to do; empty while there is room. Any thread may call it. */
+    public String shortage() {
+        return hasRoom() ? "" : space.describe();
+    }
+
+    /**
+     * Whether this server should transfer its leadership now because it leads without room. Must be called once per
+     * turn; it also logs when the disk runs out of room and when it has room again.
+     *
+     * <p>The server tries until another one takes over. If the leadership comes back, the peers have no room either.
+     * The server then keeps it for a while, because clients that free space need a stable leader.
+     */
+    public boolean isTimeToHandOver(long now) {
+        boolean hasRoom = hasRoom();
+        if (hadRoom && !hasRoom) {
+            handOverAt = now;
+        }
+        logChanges(hasRoom);
+        boolean hasHandedOver = ledWithoutRoom && !raft.isLeader();
+        ledWithoutRoom = raft.isLeader() && !hasRoom;
+        if (hasHandedOver) {
+            handOverAt = now + TRIES_LEFT_OUT * handOverEveryNanos;
+        }
+        boolean isTime = ledWithoutRoom && now >= handOverAt;
+        if (isTime) {
+            handOverAt = now + handOverEveryNanos;
+        }
+        return isTime;
+    }
+
+    private void logChanges(boolean hasRoom) {
+        boolean lacksMajority = hasRoom && raft.isLeader() && peers.preventWrites();
+        if (hadRoom && !hasRoom) {
+            LOG.warn("refusing writes, except those that free space: {} server={}", describe(), self());
+        } else if (hasRoom && !hadRoom) {
+            LOG.info("disk has room again, accepting writes server={}", self());
+        }
+        if (lacksMajority && !lackedMajority) {
+            LOG.warn("accepting only writes that free space: {} server={}", describe(), self());
+        } else if (lackedMajority && !lacksMajority && hasRoom && raft.isLeader()) {
+            LOG.info("no longer held up by full followers, accepting writes server={}", self());
+        }
+        hadRoom = hasRoom;
+        lackedMajority = lacksMajority;
+    }
+
+    private String self() {
+        return Long.toHexString(raft.self());
+    }
+}

@@ -1,0 +1,114 @@
+package io.raftkv.raft.node.interceptor;
+
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.core.ProposalsRefused;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.Refusal;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The other servers that refuse writes for lack of disk space. A leader must know them even if it has room itself: a write
+ * that no majority can store would stay in its log, ahead of the deletions that could free the space.
+ *
+ * <p>Such a server says so with a notice, which it repeats with each heartbeat, and which counts for an election timeout. The
+ * notice is a {@link ProposalsRefused} without numbers, because the core of an earlier release does nothing with that. Used
+ * only by the consensus loop.
+ */
+final class FullPeers {
+
+    private final Raft raft;
+    private final Environment environment;
+    private final long timeoutNanos;
+
+    /** When each server's last notice arrived, in nanoseconds. Usually empty. */
+    private final Map<Long, Long> noticedAt = new HashMap<>();
+
+    /** Followers that need a snapshot. The core also probes them between two attempts to send one. */
+    private final Set<Long> behindTheLog = new HashSet<>();
+
+    /** The term of all this. What a former leader said may have been about its followers. */
+    private long term;
+
+    FullPeers(Raft raft, Environment environment) {
+        this.raft = raft;
+        this.environment = environment;
+        this.timeoutNanos = raft.config().electionTimeout().toNanos();
+    }
+
+    /** Answers a message with a notice. It repeats that message's term, so it deposes nobody. */
+    void sendNotice(Message answered) {
+        sendRefusal(answered, List.of());
+    }
+
+    /** Refuses the forwarded proposals with these numbers, for a reason that earlier releases know, too. */
+    void sendRefusal(Message answered, List<Long> numbers) {
+        environment
+                .transport()
+                .send(new ProposalsRefused(
+                        raft.self(), answered.from(), answered.term(), numbers, Refusal.TOO_MANY_UNCOMMITTED));
+    }
+
+    /** Returns whether the message is a notice, and remembers it if so. */
+    boolean takeNotice(Message message) {
+        if (message instanceof ProposalsRefused refused && refused.numbers().isEmpty()) {
+            forgetEarlierTerms();
+            if (refused.term() == term) {
+                noticedAt.put(refused.from(), environment.nanoTime());
+            }
+            return true;
+        }
+        return false;
+    }
+
+    /** Whether this server follows a leader that refuses writes, or leads and would need a full follower for a majority. */
+    boolean preventWrites() {
+        if (noticedAt.isEmpty()) {
+            return false;
+        }
+        forgetEarlierTerms();
+        long oldest = environment.nanoTime() - timeoutNanos;
+        noticedAt.values().removeIf(time -> time < oldest);
+        if (!raft.isLeader()) {
+            return noticedAt.containsKey(raft.leader());
+        }
+        var able = new HashSet<Long>();
+        for (PeerProgress peer : raft.progress()) {
+            switch (peer.state()) {
+                case SNAPSHOT -> behindTheLog.add(peer.server());
+                case REPLICATE -> behindTheLog.remove(peer.server());
+                case PROBE -> {}
+            }
+            if (peer.lastContactNanos() >= oldest) {
+                able.add(peer.server());
+            }
+        }
+        able.removeAll(behindTheLog);
+        able.removeAll(noticedAt.keySet());
+        return noticedAt.keySet().stream().anyMatch(raft.configuration()::isVoter)
+                && !raft.configuration().isMajority(server -> server == raft.self() || able.contains(server));
+    }
+
+    private void forgetEarlierTerms() {
+        if (term != raft.currentTerm()) {
+            term = raft.currentTerm();
+            noticedAt.clear();
+            behindTheLog.clear();
+        }
+    }
+
+    /** Why they {@link #preventWrites}, and what to do. */
+    String describe() {
+        String ids = noticedAt.keySet().stream().sorted().map(Long::toHexString).collect(Collectors.joining(", "));
+        String cause = raft.isLeader()
+                ? "no majority can store a write, because these servers have a full disk: " + ids
+                : "the disk of the leader " + Long.toHexString(raft.leader()) + " is full, or those of its followers";
+        return cause + ". Free some space there, or enlarge the disks";
+    }
+}

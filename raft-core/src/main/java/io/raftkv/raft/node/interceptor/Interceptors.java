@@ -1,0 +1,40 @@
+package io.raftkv.raft.node.interceptor;
+
+import org.jspecify.annotations.Nullable;
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.storage.RaftStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/**
+ * Everything that changes what the core receives or sends, in the order in which a message and its response pass it. The core's
+ * {@code README.md} says why each is safe.
+ *
+ * @param wipedServer drops all messages until a server without data is confirmed to be new, before they reach the {@code Inbox}
+ * @param lostEntries drops the rejections of a follower that has lost acknowledged entries
+ * @param space drops entries and refuses proposals that do not fit on the disk
+ * @param pacing withholds ticks while an idle group quiesces
+ * @param acks drops repeated acknowledgements, and confirms a round of reads without waiting for the disk
+ */
+public record Interceptors(WipedServerGuard wipedServer, LostEntries lostEntries, DiskSpace space, Pacing pacing, AckPolicy acks) {
+
+    /** The part of a peer's message that the core receives; null if it is dropped. */
+    public @Nullable Message inbound(Message message, long now) {
+        return lostEntries.hear(message, now) ? space.admit(message) : null;
+    }
+
+    public boolean withholdsTicks(long now, boolean isBusy) {
+        return pacing.quiesces(now, isBusy || !space.takesWrites());
+    }
+}

@@ -1,0 +1,398 @@
+package io.raftkv.raft.node.interceptor;
+
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.status.Removals;
+import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.ConfigurationEntry;
+import io.raftkv.raft.core.Log;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.snapshot.SnapshotPart;
+import io.raftkv.raft.storage.Participants;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.Transport;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a server without data out of the cluster until the other members have confirmed that it is new. A server that
+ * has lost its disk looks the same, but the cluster may rely on its votes and on the entries that it stored. If it took
+ * part again, it could help to elect a leader that lacks acknowledged entries (known bug wiped-voter).
+ *
+ * <p>When a server begins to take part, it tells all members to which it is connected. They remember it, and refuse it if
+ * it returns without data. A server is new if no member that can be reached remembers it, and one of these is true:
+ *
+ * <ul>
+ *   <li>Enough members have answered that every majority to which this server could have belonged includes one of them.
+ *   <li>This server and the members whose logs are empty, too, are a majority, so they are just forming the cluster.
+ * </ul>
+ *
+ * <p>A server that was added to a running cluster does not know the members yet, so the leader decides. If the leader
+ * does not remember this server, it was elected without its vote. It then has all entries that may have been
+ * acknowledged with this server's help.
+ *
+ * <p>One case cannot be recognized: this server has lost its disk, and every other running member has no entries
+ * and was never connected to this server while it took part. To exclude it, wait until every member has entries
+ * before the cluster stores anything important.
+ *
+ * <p>If a majority loses its disks while the others are down, nobody objects, and it bootstraps the cluster a second time. Both
+ * logs then have different entries with the same index and term, which Raft would take for equal (P 5.3). So each server that
+ * bootstraps draws a nonce, and servers pass on all that they know. Any two majorities of the same voters share a member, whose two
+ * nonces keep them apart. A hash of the initial voters is passed on like a nonce, for a second bootstrap with other voters.
+ */
+public final class WipedServerGuard implements Transport.Introductions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WipedServerGuard.class);
+
+    private static final long FIRST_REMINDER_NANOS = 5_000_000_000L;
+
+    private enum Answer {
+        NEW_HERE_AND_EMPTY_LOG,
+        NEW_HERE,
+        UNREACHABLE
+    }
+
+    private final Transport transport;
+    private final long self;
+    private final Configuration configuration;
+    private final Participants participants;
+    private final Removals removals;
+    private final Supplier<RaftStatus> status;
+    private final Consumer<Consumer<Participants>> writer;
+    private final Runnable onNews;
+    private final Consumer<Throwable> onFailure;
+    private final CompletableFuture<Void> beginning = new CompletableFuture<>();
+
+    /** Guarded by this object's lock, like the next two fields. */
+    private final Map<Long, Answer> answers = new HashMap<>();
+
+    private boolean isDecided;
+
+    /** The last leader that sent a message; 0 before that. */
+    private long leader;
+
+    private volatile boolean hasBegun;
+    private volatile @Nullable LogPosition lastEntry;
+
+    /** The index of the last configuration whose members were compared. This and the next fields belong to the loop. */
+    private long observed = -1;
+
+    private long remindAt;
+
+    private long remindEvery = FIRST_REMINDER_NANOS;
+
+    /**
+     * Decides for a server with this configuration. A server that has data may take part at once, and so may every
+     * server whose transport does not introduce it to others.
+     *
+     * @param status the latest status of this server
+     * @param writer runs a change of the participants on the thread that owns the storage
+     * @param onNews called when a new server may take part, or a peer says that this one was removed
+     * @param onFailure called if a new server must not take part
+     */
+    public WipedServerGuard(
+            Transport transport,
+            long now,
+            long self,
+            Configuration configuration,
+            Participants participants,
+            Removals removals,
+            Supplier<RaftStatus> status,
+            Consumer<Consumer<Participants>> writer,
+            Runnable onNews,
+            Consumer<Throwable> onFailure) {
+        participants.requireNoMarker();
+        this.transport = transport;
+        this.self = self;
+        this.configuration = configuration;
+        this.participants = participants;
+        this.removals = removals;
+        this.status = status;
+        this.writer = writer;
+        this.onNews = onNews;
+        this.onFailure = onFailure;
+        this.remindAt = now + remindEvery;
+        if (!isNew() || !transport.introduces()) {
+            hasBegun = true;
+            beginning.complete(null);
+        }
+    }
+
+    /** Starts the transport. Messages are dropped, as a network would, until this server may take part. */
+    public void start(Consumer<Message> messages, Consumer<SnapshotPart> snapshotParts) {
+
+        transport.start(
+                new Transport.Receiver() {
+                    @Override
+                    public void receive(Message message) {
+                        if (hasBegun) {
+                            messages.accept(message);
+                        } else if (message instanceof AppendEntries) {
+                            hearLeader(message.from());
+                        }
+                    }
+
+                    @Override
+                    public void receive(SnapshotPart part) {
+                        if (hasBegun) {
+                            snapshotParts.accept(part);
+                        }
+                    }
+                },
+                this);
+        hear(self, Answer.NEW_HERE_AND_EMPTY_LOG);
+    }
+
+    /** Whether this server may take part in the cluster. Any thread may ask. */
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Completes when this server may take part in the cluster, or exceptionally if it must not. */
+    public CompletableFuture<Void> beginning() {
+        return beginning;
+    }
+
+    /** The node has stopped, perhaps before it could take part. */
+    public void stop(RaftException.Stopped reason) {
+        beginning.completeExceptionally(reason);
+    }
+
+    /** Called by the consensus loop after each turn. */
+    public void observe(Log log) {
+        lastEntry = log.last();
+        observe(log.configuration(), log.commitIndex());
+    }
+
+    /**
+     * Forgets the servers that have left the cluster.
+     *
+     * @param latest the latest configuration, which only counts if it is committed
+     */
+    void observe(ConfigurationEntry latest, long commitIndex) {
+        if (latest.index() == observed || latest.index() > commitIndex) {
+            return;
+        }
+        observed = latest.index();
+        var members = latest.configuration().members();
+        if (!members.isEmpty() && participants.includesOthersThan(members)) {
+            writer.accept(list -> list.retain(members));
+        }
+    }
+
+    /**
+     * Logs, at growing intervals, which members this server waits for.
+     *
+     * @return when to call this method again
+     */
+    public long remind(long now) {
+        if (now >= remindAt) {
+            remindEvery *= 2;
+            remindAt = now + remindEvery;
+            if (configuration.equals(Configuration.NONE)) {
+                LOG.warn(
+                        "first start, waiting for the leader; add this server to the cluster, or check the"
+                                + " address with which it was added server={}",
+                        Long.toHexString(self));
+            } else {
+                LOG.warn(
+                        "first start, waiting until enough members have confirmed that this server is new; start them,"
+                                + " or check their addresses server={} waitsFor={}",
+                        Long.toHexString(self),
+                        silent());
+            }
+        }
+        return remindAt;
+    }
+
+    private synchronized List<String> silent() {
+        return configuration.voters().stream()
+                .filter(member -> answers.getOrDefault(member, Answer.UNREACHABLE) == Answer.UNREACHABLE)
+                .map(member -> Long.toHexString(member) + "="
+                        + configuration.addresses().getOrDefault(member, ""))
+                .toList();
+    }
+
+    @Override
+    public boolean isNew() {
+        return !participants.contains(self);
+    }
+
+    @Override
+    public boolean hasEmptyLog() {
+        RaftStatus now = status.get();
+        // A log that begins after entry 1 is that of a restored backup.
+        return now.lastLogIndex() < now.firstLogIndex() && now.firstLogIndex() <= 2;
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return status.get().leader() != 0;
+    }
+
+    @Override
+    public boolean remembers(long peer) {
+        return participants.contains(peer);
+    }
+
+    @Override
+    public void remember(long peer, Runnable then) {
+        writer.accept(list -> {
+            list.add(peer);
+            then.run();
+        });
+    }
+
+    @Override
+    public Map<Long, Long> nonces() {
+        return participants.nonces();
+    }
+
+    /** A server that still waits does not know its cluster yet. It hears the nonces when it introduces itself again. */
+    @Override
+    public void hearNonces(Map<Long, Long> nonces) {
+        boolean isNews = !nonces().keySet().containsAll(nonces.keySet());
+        if (hasBegun && isNews && !Transport.Introductions.conflict(participants.adoptIfNone(nonces), nonces)) {
+            writer.accept(list -> list.addNonces(nonces));
+        }
+    }
+
+    /** Another nonce for this server's own id proves that it has created the peer's cluster, too, with another disk. */
+    @Override
+    public void hearConflict(long peer, Map<Long, Long> theirs) {
+        Long own = nonces().get(self);
+        if (own != null && !own.equals(theirs.getOrDefault(self, own))) {
+            hearOfDuplicate(peer);
+        }
+    }
+
+    /**
+     * As the only voter here, this server would acknowledge writes that the other cluster lacks. One of several voters keeps
+     * running, because neither side can tell which is the original.
+     */
+    @Override
+    public void hearOfDuplicate(long peer) {
+        if (status.get().configuration().voters().equals(List.of(self))) {
+            writer.accept(list -> onFailure.accept(list.markAsDuplicate()));
+        }
+    }
+
+    @Override
+    public Optional<LogPosition> lastEntry() {
+        return Optional.ofNullable(lastEntry);
+    }
+
+    @Override
+    public boolean wasRemoved(long peer) {
+        return removals.includes(peer);
+    }
+
+    @Override
+    public void refusedAsRemoved(long peer) {
+        removals.hearOfOwn();
+        onNews.run();
+    }
+
+    @Override
+    public void accepted(long peer, boolean emptyLog) {
+        hear(peer, emptyLog ? Answer.NEW_HERE_AND_EMPTY_LOG : Answer.NEW_HERE);
+    }
+
+    @Override
+    public void unreachable(long peer) {
+        hear(peer, Answer.UNREACHABLE);
+    }
+
+    @Override
+    public void refused(long peer) {
+        synchronized (this) {
+            // A peer cannot stop a server that has data, or that has begun to take part.
+            if (isDecided || hasBegun) {
+                return;
+            }
+            isDecided = true;
+        }
+        var lost = StorageException.lostData("server " + Long.toHexString(self)
+                + " has taken part in the cluster before, as server " + Long.toHexString(peer)
+                + " remembers, but its data directory is empty. Without its votes and entries it must not continue under"
+                + " this id");
+        beginning.completeExceptionally(lost);
+        onFailure.accept(lost);
+    }
+
+    private void hear(long peer, Answer answer) {
+        if (hasBegun) {
+            return;
+        }
+        synchronized (this) {
+            answers.put(peer, answer);
+        }
+        decide();
+    }
+
+    private void hearLeader(long peer) {
+        synchronized (this) {
+            leader = peer;
+        }
+        decide();
+    }
+
+    private void decide() {
+        boolean bootstraps;
+        synchronized (this) {
+            if (isDecided || !isConfirmed()) {
+                return;
+            }
+            isDecided = true;
+            // Beside a voter with entries, this server is late or was added, and the cluster exists already.
+            var voters = configuration.voters();
+            bootstraps = voters.contains(self) && majorityHasEmptyLog() && count(voters, Answer.NEW_HERE) == 0;
+        }
+        writer.accept(list -> {
+            list.addSelf(bootstraps ? drawNonces() : Map.of());
+            hasBegun = true;
+            transport.introduceAgain();
+            beginning.complete(null);
+            onNews.run();
+        });
+    }
+
+    private Map<Long, Long> drawNonces() {
+        long voters = configuration.voters().stream()
+                .sorted()
+                .reduce(0L, (hash, id) -> new SplittableRandom(hash ^ id).nextLong());
+        return Map.of(self, new SecureRandom().nextLong(), Participants.INITIAL_VOTERS, voters);
+    }
+
+    private boolean isConfirmed() {
+        var voters = configuration.voters();
+        if (!voters.contains(self)) {
+            return answers.getOrDefault(leader, Answer.UNREACHABLE) != Answer.UNREACHABLE;
+        }
+        int majority = voters.size() / 2 + 1;
+        long others = count(voters, Answer.NEW_HERE_AND_EMPTY_LOG) + count(voters, Answer.NEW_HERE) - 1;
+        return answers.keySet().containsAll(voters) && (majorityHasEmptyLog() || others > voters.size() - majority);
+    }
+
+    private boolean majorityHasEmptyLog() {
+        var voters = configuration.voters();
+        return count(voters, Answer.NEW_HERE_AND_EMPTY_LOG) > voters.size() / 2;
+    }
+
+    private long count(List<Long> voters, Answer answer) {
+        return voters.stream().filter(voter -> answers.get(voter) == answer).count();
+    }
+}

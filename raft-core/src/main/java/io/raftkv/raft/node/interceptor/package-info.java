@@ -1,0 +1,5 @@
+/** What drops, delays or adds messages and ticks around the core. {@code Interceptors} lists them in order. */
+@Internal
+package io.raftkv.raft.node.interceptor;
+
+import io.raftkv.common.Internal;

@@ -1,0 +1,166 @@
+package io.raftkv.raft.node.pipeline;
+
+import io.raftkv.raft.node.request.ClientRequests;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.status.Removals;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.EntryType;
+import io.raftkv.raft.core.Log;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.storage.StorageException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands committed entries to the applier in order, each once. It takes them from memory, or from disk if they are no
+ * longer in memory, as after a restart. It never hands over more than the applier has room for, so a slow state machine
+ * does not exhaust the memory.
+ */
+final class ApplyQueue<R> {
+
+    private static final long MAX_BATCH_BYTES = 1 << 20;
+
+    /**
+     * How much is read from disk between two fsyncs. It must be more than one fsync covers, or an applier that has
+     * fallen behind on a busy disk would never catch up.
+     */
+    private static final long MAX_FETCHED_BYTES = 8 << 20;
+
+    private final Log log;
+    private final long self;
+    private final Applier<R> applier;
+    private final LogWriter writer;
+    private final Removals removals;
+    private long handedOver;
+    private boolean fetching;
+
+    /**
+     * Whether a snapshot that covers everything up to {@code handedOver} is being installed. Until then nothing is
+     * handed over.
+     */
+    private boolean installing;
+
+    /** Bytes and entries handed over since the state machine was last asked to make its state durable. */
+    private long bytesSincePersisting;
+
+    private long entriesSincePersisting;
+
+    ApplyQueue(Log log, long appliedIndex, long self, Applier<R> applier, LogWriter writer, Removals removals) {
+        this.log = log;
+        this.handedOver = appliedIndex;
+        this.self = self;
+        this.applier = applier;
+        this.writer = writer;
+        this.removals = removals;
+    }
+
+    /**
+     * The state machine's applied index when the node starts. If the log begins with a snapshot that the state machine
+     * has not installed yet, installs it first.
+     */
+    static long appliedIndex(StateMachine<?> stateMachine, PersistentState state) {
+        long logStart = state.snapshot().lastIncluded().index();
+        long appliedIndex = stateMachine.appliedIndex();
+        if (appliedIndex >= logStart) {
+            return appliedIndex;
+        }
+        try {
+            Applier.install(stateMachine, logStart);
+        } catch (StorageException failed) {
+            if (failed.isLostData() || failed.getClass() != StorageException.class) {
+                throw failed; // it has its own advice
+            }
+            throw new StorageException(
+                    "the state ends at entry " + appliedIndex + ", the log begins after entry " + logStart
+                            + ", and no snapshot could be installed between them (if the state was deleted or replaced,"
+                            + " see 'A lost disk' in raft-core/docs/membership.md): " + failed.getMessage(),
+                    failed);
+        }
+        return logStart;
+    }
+
+    /**
+     * The same configuration with a larger cache. The core's cache also holds uncommitted entries, and this server's
+     * disk may lag behind the other servers' by as much again. With room for both, committed entries are still in
+     * memory when this server's disk has them and they can be applied. A small cache is at most doubled.
+     */
+    static RaftConfig withCacheForUnapplied(RaftConfig config) {
+        RaftConfig.Windows windows = config.windows();
+        return config.withWindows(new RaftConfig.Windows(
+                windows.maxAppendBytes(),
+                windows.maxInflightMessages(),
+                windows.maxInflightBytes(),
+                windows.maxUncommittedBytes(),
+                windows.cacheBytes() + Math.min(windows.cacheBytes(), windows.maxUncommittedBytes())));
+    }
+
+    /** Hands over the new entries up to {@code applicableIndex}, as far as the applier has room. */
+    void handOver(long applicableIndex, ClientRequests<R> requests) {
+        while (handedOver < applicableIndex && !installing && !fetching && applier.takesMore()) {
+            if (log.isInMemory(handedOver + 1)) {
+                handOver(log.entries(handedOver + 1, applicableIndex, MAX_BATCH_BYTES), requests);
+            } else {
+                fetching = true;
+                writer.readToApply(handedOver + 1, applicableIndex, MAX_FETCHED_BYTES);
+            }
+        }
+    }
+
+    /**
+     * The requested entries were read from disk. They were committed before they were requested, so they are unchanged;
+     * but a snapshot may have replaced them meanwhile.
+     */
+    void fetched(List<LogEntry> entries, ClientRequests<R> requests) {
+        fetching = false;
+        if (!entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {
+            handOver(entries, requests);
+        }
+    }
+
+    private void handOver(List<LogEntry> entries, ClientRequests<R> requests) {
+        var waiting = new ArrayList<@Nullable CompletableFuture<R>>(entries.size());
+        for (LogEntry entry : entries) {
+            waiting.add(entry.proposer() == self ? requests.committed(entry) : null);
+            if (entry.type() == EntryType.CONFIGURATION) {
+                removals.committed(Configuration.decode(entry.payload()));
+            }
+        }
+        requests.commitTerm(entries.getLast().term());
+        long bytes = LogEntry.sizeOf(entries);
+        applier.apply(new Applier.Batch<>(entries, waiting, bytes));
+        bytesSincePersisting += bytes;
+        handedOver = entries.getLast().index();
+        entriesSincePersisting += entries.size();
+    }
+
+    /** A snapshot will replace all entries up to {@code lastIncludedIndex}. */
+    void beginInstall(long lastIncludedIndex, ClientRequests<R> requests) {
+        requests.installSnapshot();
+        installing = true;
+        handedOver = lastIncludedIndex;
+        removals.logBeginsAnew();
+    }
+
+    /** The snapshot is installed. */
+    void installed() {
+        installing = false;
+    }
+
+    /**
+     * Whether enough was handed over that the state should be made durable and the log compacted. If so, starts
+     * counting anew.
+     */
+    boolean isTimeToPersist(RaftNodeConfig.PersistEvery every) {
+        boolean isTime = entriesSincePersisting >= every.entries() || bytesSincePersisting >= every.bytes();
+        if (isTime) {
+            entriesSincePersisting = 0;
+            bytesSincePersisting = 0;
+        }
+        return isTime;
+    }
+}

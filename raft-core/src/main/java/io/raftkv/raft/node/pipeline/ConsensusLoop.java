@@ -1,0 +1,146 @@
+package io.raftkv.raft.node.pipeline;
+
+import io.raftkv.raft.node.interceptor.Interceptors;
+import io.raftkv.raft.node.status.StatusPublisher;
+import io.raftkv.raft.node.request.ClientRequests;
+import io.raftkv.raft.node.status.LeaderTracker;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.status.ObservedCore;
+import java.util.function.LongSupplier;
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.storage.RaftStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/**
+ * The first stage of the pipeline, and the only one that uses {@link Raft}. {@link #run} is one turn: it passes all queued inputs to
+ * the core, one at a time, and then hands the core's effects to the other stages.
+ */
+final class ConsensusLoop<R> implements LoopBody {
+
+    private final Raft raft;
+    private final ObservedCore core;
+    private final Inbox inbox;
+    private final ClientRequests<R> requests;
+    private final Interceptors interceptors;
+    private final EffectDispatcher<R> dispatcher;
+    private final LeaderTracker leadership;
+    private final StatusPublisher status;
+    private final LongSupplier clock;
+
+    /** A turn that has more bytes to write passes them to the disk in parts, so that the first ones are acknowledged sooner. */
+    private final long maxBytesPerFsync;
+
+    /** Bytes received from peers in this turn and not yet passed to the disk. */
+    private long unwrittenBytes;
+
+    ConsensusLoop(Pipeline<R> parts) {
+        this.raft = parts.raft;
+        this.core = parts.core;
+        this.inbox = parts.inbox;
+        this.requests = parts.requests;
+        this.interceptors = parts.interceptors;
+        this.dispatcher = parts.dispatcher;
+        this.leadership = parts.leadership;
+        this.status = parts.status;
+        this.clock = parts.environment::nanoTime;
+        this.maxBytesPerFsync = parts.maxBytesPerFsync;
+    }
+
+    @Override
+    public long run(long now) {
+        takeInputs(now);
+        if (!interceptors.wipedServer().hasBegun()) {
+            requests.expire(now);
+            return Math.min(interceptors.wipedServer().remind(now), requests.nextDeadline());
+        }
+        boolean quiesces = tickUnlessQuiescent(now);
+        followLeaderChange(now);
+        requests.expire(now);
+        while (requests.submit(now, maxBytesPerFsync)) {
+            sendWriteAndApply(now);
+        }
+        sendWriteAndApply(now);
+        publish(now);
+        return quiesces ? WHEN_WOKEN : Math.min(raft.nextDeadline(), requests.nextDeadline());
+    }
+
+    /** Steps the core with the results of the other stages and the messages of peers, and takes the new requests of clients. */
+    private void takeInputs(long now) {
+        interceptors.pacing().beginTurn(now);
+        inbox.runCompletions();
+        for (Message message : inbox.takeMessages()) {
+            stepFromPeer(message, now);
+        }
+        requests.takeArrivals(now, interceptors.space());
+    }
+
+    private void stepFromPeer(Message message, long now) {
+        status.onMessage(message);
+        Message admitted = interceptors.inbound(message, now);
+        if (admitted == null) {
+            return;
+        }
+        step(new Input.MessageReceived(admitted));
+        unwrittenBytes += admitted.payloadBytes();
+        if (unwrittenBytes >= maxBytesPerFsync) {
+            sendWriteAndApply(now);
+        }
+    }
+
+    /** Fires the timers that are due. Returns true if the node is idle and stops its timers instead. */
+    private boolean tickUnlessQuiescent(long now) {
+        boolean quiesces = interceptors.withholdsTicks(now, requests.pending() > 0 || dispatcher.isWriting());
+        dispatcher.watchFreeSpace(!quiesces);
+        if (!quiesces && now >= raft.nextDeadline()) {
+            step(new Input.Tick());
+        }
+        if (!quiesces && interceptors.space().isTimeToHandOver(now)) {
+            step(new Input.TransferRequested(0));
+        }
+        return quiesces;
+    }
+
+    private void followLeaderChange(long now) {
+        switch (leadership.observe()) {
+            case SAME -> {}
+            case FOUND -> requests.retryRefused();
+            case LOST -> {
+                // Requests whose entries can be applied now still succeed.
+                dispatcher.dispatch(core.takeEffects(), now);
+                requests.loseLeader(leadership.loss(), now);
+                requests.retryRefused();
+            }
+        }
+    }
+
+    private void sendWriteAndApply(long now) {
+        unwrittenBytes = 0;
+        core.replicate(clock.getAsLong());
+        dispatcher.dispatch(core.takeEffects(), now);
+    }
+
+    private void publish(long now) {
+        status.announceMembers();
+        interceptors.wipedServer().observe(raft.log());
+        requests.setRemoved(status.publish(now));
+    }
+
+    /** Passes one input to the core. Its effects are collected until the next dispatch. */
+    void step(Input input) {
+        long now = clock.getAsLong();
+        interceptors.pacing().notice(input, now);
+        core.step(now, input);
+    }
+}

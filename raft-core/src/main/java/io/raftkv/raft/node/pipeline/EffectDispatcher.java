@@ -1,0 +1,148 @@
+package io.raftkv.raft.node.pipeline;
+
+import io.raftkv.raft.node.interceptor.AckPolicy;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.snapshot.SnapshotLoop;
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.storage.RaftStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/**
+ * Hands the core's {@link Effects} to the network and to the other stages, and brings their results back. All its work runs on the
+ * consensus loop: the methods of the two listeners only queue it.
+ */
+final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.Listener {
+
+    /** The stages report to this object, so they are created after it. */
+    private final Pipeline<R> parts;
+
+    /** The highest commit index that the core has reported. Entries up to here may be applied. */
+    private long commitIndex;
+
+    /** Whether the state machine was asked to make its state durable and has not finished yet. */
+    private boolean persisting;
+
+
+    EffectDispatcher(Pipeline<R> parts) {
+        this.parts = parts;
+    }
+
+    void dispatch(Effects effects, long now) {
+        effects.messages().forEach(parts.environment.transport()::send);
+        write(effects, now);
+        sendSnapshots(effects, now);
+        parts.requests.carryOut(effects, now, parts.interceptors.space());
+        apply(effects);
+    }
+
+    private void write(Effects effects, long now) {
+        AckPolicy acks = parts.interceptors.acks();
+        UnfinishedWrites unfinishedWrites = parts.unfinishedWrites;
+        if (unfinishedWrites.isEmpty()) {
+            acks.hearDisk(now);
+        }
+        boolean isDiskIdle = effects.writes().isEmpty() && unfinishedWrites.isEmpty();
+        unfinishedWrites.begin(effects.writes(), acks.thoseThatWait(effects.messagesWhenDurable(), isDiskIdle, now));
+        for (Effects.ReadEntries request : effects.entriesToRead()) {
+            parts.writer.submit(new LogWriter.Job.ReadForPeer(request));
+        }
+    }
+
+    private void sendSnapshots(Effects effects, long now) {
+        if (effects.snapshotWanted()) {
+            parts.snapshots.take(parts.raft.log().firstIndex() - 1);
+        }
+        for (InstallSnapshot request : effects.snapshotsToSend()) {
+            parts.snapshots.send(request, now);
+        }
+    }
+
+    private void apply(Effects effects) {
+        commitIndex = Math.max(commitIndex, effects.commitIndex());
+        parts.applyQueue.handOver(Math.min(commitIndex, parts.unfinishedWrites.lastIndexNotCovered()), parts.requests);
+        if (!persisting && parts.applyQueue.isTimeToPersist(parts.config.persistEvery())) {
+            persisting = true;
+            parts.snapshots.persist();
+        }
+    }
+
+    boolean isWriting() {
+        return !parts.unfinishedWrites.isEmpty();
+    }
+
+    /** Sets whether the log writer measures the disk's free space periodically. */
+    void watchFreeSpace(boolean watches) {
+        parts.writer.watchSpace(watches);
+    }
+
+    // Called by the log writer.
+
+    @Override
+    public void finishedWrites(int count, List<Message> toSelf) {
+        parts.inbox.complete(() -> {
+            long install = parts.unfinishedWrites.finish(count);
+            parts.interceptors.acks().hearDisk(parts.environment.nanoTime());
+            if (install > 0) {
+                parts.snapshots.install(install);
+            }
+            toSelf.forEach(message -> parts.step(new Input.MessageReceived(message)));
+        });
+    }
+
+    @Override
+    public void report(Input input) {
+        parts.inbox.complete(() -> parts.step(input));
+    }
+
+    @Override
+    public void readToApply(List<LogEntry> entries) {
+        parts.inbox.complete(() -> parts.applyQueue.fetched(entries, parts.requests));
+    }
+
+    // Called by the snapshot loop.
+
+    @Override
+    public void persisted(long index) {
+        parts.inbox.complete(() -> {
+            persisting = false;
+            parts.compaction.compact(index);
+        });
+    }
+
+    @Override
+    public void snapshotArrived(InstallSnapshot request) {
+        parts.inbox.complete(() -> {
+            long logStart = parts.raft.log().firstIndex() - 1;
+            parts.step(new Input.MessageReceived(request));
+            boolean wanted = parts.raft.log().firstIndex() - 1 > logStart;
+            if (wanted) {
+                parts.applyQueue.beginInstall(parts.raft.log().firstIndex() - 1, parts.requests);
+            } else {
+                parts.snapshots.notNeeded(request);
+            }
+        });
+    }
+
+    @Override
+    public void snapshotInstalled() {
+        parts.inbox.complete(parts.applyQueue::installed);
+    }
+
+
+    @Override
+    public RaftStatus status() {
+        return parts.status();
+    }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.raft.node.pipeline;
+
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.storage.RaftStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/** What other threads have queued for the next turn of the {@link ConsensusLoop}. Any thread may add; only that loop takes. */
+final class Inbox {
+    private final Loop loop;
+
+    /** From peers; what does not fit is dropped. Clients have another queue, so a flood of requests cannot crowd out responses. */
+    private final ArrayBlockingQueue<Message> messages = new ArrayBlockingQueue<>(16 * 1024);
+
+    /** From this node's other loops. Bounded by the work that the consensus loop has given them. */
+    private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
+
+
+    Inbox(Loop loop) {
+        this.loop = loop;
+    }
+
+    void receive(Message message) {
+        if (messages.offer(message)) {
+            loop.takeTurn();
+        }
+    }
+
+    /** Runs an action on the consensus loop. */
+    void complete(Runnable completion) {
+        completions.add(completion);
+        loop.takeTurn();
+    }
+
+    void runCompletions() {
+        for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
+            completion.run();
+        }
+    }
+
+    List<Message> takeMessages() {
+        var arrived = new ArrayList<Message>();
+        messages.drainTo(arrived);
+        return arrived;
+    }
+
+    int waitingMessages() {
+        return messages.size();
+    }
+}

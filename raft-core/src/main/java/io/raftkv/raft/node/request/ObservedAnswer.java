@@ -1,0 +1,45 @@
+package io.raftkv.raft.node.request;
+
+import io.raftkv.raft.node.RequestObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The future of a request. It carries the request's observer, so the queues need no place for one. */
+public final class ObservedAnswer<T> extends CompletableFuture<T> {
+
+    private final RequestObserver observer;
+    private final Runnable onFailure;
+
+    public ObservedAnswer(RequestObserver observer, Runnable onFailure) {
+        this.observer = observer;
+        this.onFailure = onFailure;
+    }
+
+    /** The observer of the request with this future. */
+    static RequestObserver observerOf(CompletableFuture<?> answer) {
+        return answer instanceof ObservedAnswer<?> observed ? observed.observer : RequestObserver.NONE;
+    }
+
+    /** A future with the same outcome, which {@code executor} completes unless it rejects the task. */
+    public static <T> CompletableFuture<T> completedOn(Executor executor, CompletableFuture<T> answer) {
+        var passedOn = new CompletableFuture<T>();
+        var unused = answer.whenComplete((result, failure) -> {
+            Runnable completion =
+                    failure == null ? () -> passedOn.complete(result) : () -> passedOn.completeExceptionally(failure);
+            try {
+                executor.execute(completion);
+            } catch (RuntimeException rejected) {
+                completion.run();
+            }
+        });
+        return passedOn;
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        if (!isDone()) {
+            onFailure.run();
+        }
+        return super.completeExceptionally(failure);
+    }
+}

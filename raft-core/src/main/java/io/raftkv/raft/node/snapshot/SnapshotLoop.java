@@ -1,0 +1,189 @@
+package io.raftkv.raft.node.snapshot;
+
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.loop.FailStop;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.status.RaftMetrics;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.StateMachine;
+import java.util.function.BiConsumer;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.snapshot.SnapshotPart;
+import io.raftkv.raft.storage.FreeSpace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the slow work beside the other stages (P 7): makes the state machine's state durable, takes and sends snapshots
+ * ({@link OutgoingSnapshots}), and receives them ({@link IncomingSnapshots}). The log and the applier do not wait for
+ * it. While the applier replaces the state by a received snapshot, this loop neither makes the state durable nor takes
+ * a snapshot of it.
+ */
+public final class SnapshotLoop<R> implements LoopBody {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoop.class);
+
+    /** Bounds the memory for waiting messages. */
+    private static final int MAX_WAITING_PARTS = 256;
+
+    /** Receives this loop's results; called by its thread. */
+    public interface Listener {
+
+        /** The status of the server. Its term and commit index show whether an offered snapshot is useless. */
+        RaftStatus status();
+
+        /** The state machine's state is durable up to {@code index}. */
+        void persisted(long index);
+
+        /** An input for the core: a snapshot is ready to be sent, or its transfer has ended, successfully or not. */
+        void report(Input input);
+
+        /** A snapshot has arrived completely and is durable. */
+        void snapshotArrived(InstallSnapshot request);
+
+        /** The state machine's state was replaced by a snapshot. */
+        void snapshotInstalled();
+    }
+
+    private final StateMachine<R> stateMachine;
+
+    /** Lets the applier load the snapshot that ends at an index, and then runs the action. */
+    private final BiConsumer<Long, Runnable> installer;
+
+    private final Listener listener;
+    private final RaftMetrics metrics;
+    private final Loop loop;
+
+    private final ConcurrentLinkedQueue<Runnable> jobs = new ConcurrentLinkedQueue<>();
+    private final ArrayBlockingQueue<SnapshotPart> parts = new ArrayBlockingQueue<>(MAX_WAITING_PARTS);
+    private final List<SnapshotPart> drained = new ArrayList<>();
+
+    private final OutgoingSnapshots outgoing;
+    private final IncomingSnapshots incoming;
+
+    private boolean persistWanted;
+
+    public SnapshotLoop(
+            StateMachine<R> stateMachine,
+            BiConsumer<Long, Runnable> installer,
+            RaftNodeConfig.Snapshots config,
+            FreeSpace space,
+            Environment environment,
+            Listener listener,
+            RaftMetrics metrics,
+            Consumer<Throwable> onFailure) {
+        this.stateMachine = stateMachine;
+        this.installer = installer;
+        this.listener = listener;
+        this.metrics = metrics;
+        this.outgoing = new OutgoingSnapshots(stateMachine, config, environment, listener, metrics);
+        this.incoming = new IncomingSnapshots(stateMachine, space, environment.transport(), listener, config);
+        this.loop = environment.newLoop("raft-snapshots", new FailStop(this, onFailure));
+    }
+
+    public Loop loop() {
+        return loop;
+    }
+
+    /** Makes the state durable. */
+    public void persist() {
+        submit(() -> persistWanted = true);
+    }
+
+    /** Takes a snapshot, unless there is one that includes the entry at {@code index}. */
+    public void take(long index) {
+        submit(() -> outgoing.want(index));
+    }
+
+    /** Sends the latest snapshot. */
+    public void send(InstallSnapshot request, long now) {
+        submit(() -> outgoing.send(request, now));
+    }
+
+    /** Handles a message from another server; drops it if too many are waiting. */
+    public void receive(SnapshotPart part) {
+        if (parts.offer(part)) {
+            loop.wake();
+        }
+    }
+
+    /** The core does not need the snapshot that has arrived. */
+    public void notNeeded(InstallSnapshot request) {
+        submit(() -> incoming.notNeeded(request));
+    }
+
+    /** Installs the snapshot that has arrived. The log now begins after it, durably. */
+    public void install(long lastIncludedIndex) {
+        submit(() -> {
+            incoming.beginInstall();
+            installer.accept(lastIncludedIndex, () -> installed(lastIncludedIndex));
+        });
+    }
+
+    private void installed(long lastIncludedIndex) {
+        LOG.info("installed a snapshot lastIncludedIndex={}", lastIncludedIndex);
+        metrics.snapshotInstalled();
+        submit(incoming::reopen);
+        listener.snapshotInstalled();
+    }
+
+    private void submit(Runnable job) {
+        jobs.add(job);
+        loop.wake();
+    }
+
+    @Override
+    public long run(long now) {
+        for (Runnable job = jobs.poll(); job != null; job = jobs.poll()) {
+            job.run();
+        }
+        parts.drainTo(drained);
+        for (SnapshotPart part : drained) {
+            handle(part, now);
+        }
+        drained.clear();
+        incoming.checkArrival();
+        if (incoming.isInstalling()) {
+            return outgoing.run(now);
+        }
+        workOnState(now);
+        return Math.min(Math.min(outgoing.run(now), outgoing.takeAt()), incoming.endIfAbandoned(now));
+    }
+
+    /** Does at most one of the two per turn, so that incoming messages do not wait for both. */
+    private void workOnState(long now) {
+        if (outgoing.takeAt() <= now) {
+            outgoing.take(now);
+        } else if (persistWanted) {
+            persistWanted = false;
+            stateMachine.persist();
+            listener.persisted(stateMachine.durableIndex());
+        }
+        if (persistWanted) {
+            loop.wake();
+        }
+    }
+
+    private void handle(SnapshotPart part, long now) {
+        switch (part) {
+            case SnapshotPart.Offer offer -> incoming.offered(offer, now);
+            case SnapshotPart.Chunk chunk -> incoming.add(chunk, now);
+            case SnapshotPart.Progress progress -> outgoing.progress(progress, now);
+            case SnapshotPart.Declined declined -> outgoing.declined(declined, now);
+        }
+    }
+
+    /** The loop has stopped. */
+    public void stop() {
+        incoming.close();
+        outgoing.close();
+    }
+}

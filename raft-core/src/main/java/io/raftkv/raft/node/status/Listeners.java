@@ -1,0 +1,160 @@
+package io.raftkv.raft.node.status;
+
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftListener;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.Scheduler;
+import io.raftkv.raft.core.Raft;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the events of a node after each turn of its consensus loop, and queues them for each {@link RaftListener}. */
+public final class Listeners {
+    /** How far the state machine has come. */
+    public interface ApplyProgress {
+        long appliedIndex();
+
+        /** Asks for a turn of the consensus loop when the next batch has been applied. */
+        void reportNextBatch();
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+
+    /** The name of the loops that call listeners. */
+    public static final String LOOP = "raft-listener";
+
+    private final Scheduler scheduler;
+    private final Raft raft;
+    private final ApplyProgress applier;
+    private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+
+    /** Guarded by this object's lock. */
+    private boolean isClosed;
+
+    /** The last term in which this node led with all earlier entries applied. Belongs to the consensus loop. */
+    private long readyTerm;
+
+    public Listeners(Scheduler scheduler, Raft raft, ApplyProgress applier) {
+        this.scheduler = scheduler;
+        this.raft = raft;
+        this.applier = applier;
+    }
+
+    /** Any thread may call it. The listener hears of the next turn. */
+    public synchronized void add(RaftListener listener) {
+        if (!isClosed) {
+            var subscription = new Subscription(listener);
+            subscription.loop.start();
+            subscriptions.add(subscription);
+        }
+    }
+
+    /** Called at the end of each turn. */
+    void observe(RaftStatus status, boolean isRemoved) {
+        if (!subscriptions.isEmpty()) {
+            long token = isReadyToLead() ? status.term() : 0;
+            subscriptions.forEach(subscription -> subscription.observe(status, token, isRemoved));
+        }
+    }
+
+    /** All entries of earlier leaders stand before the first one of this leader's term. */
+    private boolean isReadyToLead() {
+        if (raft.isLeader() && readyTerm != raft.currentTerm()) {
+            applier.reportNextBatch(); // first, or a batch that ends just now would cause no further turn
+            long applied = applier.appliedIndex();
+            if (applied >= raft.log().firstIndex() - 1 && raft.log().termAt(applied) == raft.currentTerm()) {
+                readyTerm = raft.currentTerm();
+            }
+        }
+        return raft.isLeader() && readyTerm == raft.currentTerm();
+    }
+
+    /** Called when the consensus loop has stopped. Does not wait, because a listener may be closing the node. */
+    synchronized void close() {
+        isClosed = true;
+        subscriptions.forEach(Subscription::close);
+    }
+
+    /** One listener, what it knows, and the loop that calls it. */
+    private final class Subscription implements LoopBody {
+        private final RaftListener listener;
+        private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+        private final Loop loop;
+
+        private @Nullable RaftStatus toldStatus;
+
+        /** 0 unless the listener was told that this node leads. */
+        private long toldToken;
+
+        private boolean toldRemoval;
+
+        Subscription(RaftListener listener) {
+            this.listener = listener;
+            this.loop = scheduler.newLoop(LOOP, this);
+        }
+
+        void observe(RaftStatus status, long token, boolean isRemoved) {
+            if (token != toldToken) {
+                endLeadership();
+            }
+            if (toldStatus == null || differs(toldStatus, status)) {
+                toldStatus = status;
+                tell(() -> listener.statusChanged(status));
+            }
+            if (token != toldToken) {
+                toldToken = token;
+                tell(() -> listener.becameLeader(token));
+            }
+            if (isRemoved && !toldRemoval) {
+                toldRemoval = true;
+                tell(listener::removed);
+            }
+        }
+
+        private static boolean differs(RaftStatus before, RaftStatus now) {
+            return before.role() != now.role()
+                    || before.term() != now.term()
+                    || before.leader() != now.leader()
+                    || before.configurationIsCommitted() != now.configurationIsCommitted()
+                    || !before.configuration().equals(now.configuration());
+        }
+
+        private void endLeadership() {
+            if (toldToken != 0) {
+                toldToken = 0;
+                tell(listener::stoppedLeading);
+            }
+        }
+
+        void close() {
+            endLeadership();
+            tell(loop::close);
+        }
+
+        private void tell(Runnable event) {
+            events.add(event);
+            loop.wake();
+        }
+
+        @Override
+        public long run(long now) {
+            for (Runnable event = events.poll(); event != null; event = events.poll()) {
+                try {
+                    event.run();
+                } catch (RuntimeException | Error e) {
+                    LOG.error(
+                            "a listener threw an exception; it is still told of later events listener={}",
+                            listener.getClass().getName(),
+                            e);
+                }
+            }
+            return WHEN_WOKEN;
+        }
+    }
+}

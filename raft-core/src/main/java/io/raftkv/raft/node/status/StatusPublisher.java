@@ -1,0 +1,122 @@
+package io.raftkv.raft.node.status;
+
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.storage.RaftStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/** Makes the state of the core visible to other threads after each turn of the consensus loop. Any thread may read it. */
+public final class StatusPublisher {
+    private final Raft raft;
+    private final Listeners.ApplyProgress applier;
+    private final AnnouncedMembers members;
+    private final Removals removals;
+    private final Listeners listeners;
+    private final Lag lag = new Lag();
+    private volatile RaftStatus status;
+
+    public StatusPublisher(Raft raft, Listeners.ApplyProgress applier, AnnouncedMembers members, Removals removals, Listeners listeners) {
+        this.raft = raft;
+        this.applier = applier;
+        this.members = members;
+        this.removals = removals;
+        this.listeners = listeners;
+        this.status = statusOf(raft, applier.appliedIndex());
+    }
+
+    /** Must be called with each message from a peer, even one that the core does not receive. */
+    public void onMessage(Message message) {
+        lag.hear(message);
+    }
+
+    public void announceMembers() {
+        members.observe(raft.log().configuration());
+    }
+
+    /** Returns whether this server has been removed from the cluster. */
+    public boolean publish(long now) {
+        status = statusOf(raft, applier.appliedIndex());
+        lag.observe(status.commitIndex(), status.appliedIndex(), now);
+        boolean isRemoved = removals.includesSelf();
+        listeners.observe(status, isRemoved);
+        return isRemoved;
+    }
+
+    public RaftStatus ofLastTurn() {
+        return status;
+    }
+
+    /** The status as of the last turn, with the current applied index. */
+    public RaftStatus current() {
+        return withAppliedIndex(status, applier.appliedIndex());
+    }
+
+    public long entriesBehind(long now) {
+        return lag.entries(applier.appliedIndex(), now);
+    }
+
+    public void close() {
+        status = afterStop(status);
+        listeners.close();
+    }
+
+    /** The status of a core whose state machine contains the entries up to {@code appliedIndex}. */
+    public static RaftStatus statusOf(Raft raft, long appliedIndex) {
+        return new RaftStatus(
+                raft.self(),
+                raft.role(),
+                raft.currentTerm(),
+                raft.leader(),
+                raft.log().firstIndex(),
+                raft.log().lastIndex(),
+                raft.log().commitIndex(),
+                appliedIndex,
+                raft.configuration(),
+                raft.log().configuration().index() <= raft.log().commitIndex(),
+                raft.progress());
+    }
+
+    /** A node that has stopped does not lead, and follows nobody. */
+    private static RaftStatus afterStop(RaftStatus status) {
+        return new RaftStatus(
+                status.self(),
+                status.role() == RoleName.LEADER ? RoleName.FOLLOWER : status.role(),
+                status.term(),
+                /* leader= */ 0,
+                status.firstLogIndex(),
+                status.lastLogIndex(),
+                status.commitIndex(),
+                status.appliedIndex(),
+                status.configuration(),
+                status.configurationIsCommitted(),
+                List.of());
+    }
+
+    private static RaftStatus withAppliedIndex(RaftStatus status, long newAppliedIndex) {
+        return new RaftStatus(
+                status.self(),
+                status.role(),
+                status.term(),
+                status.leader(),
+                status.firstLogIndex(),
+                status.lastLogIndex(),
+                status.commitIndex(),
+                newAppliedIndex,
+                status.configuration(),
+                status.configurationIsCommitted(),
+                status.progress());
+    }
+}
