@@ -24,6 +24,7 @@ import io.raftkv.server.config.RequestLimits;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.lifecycle.Lifecycle;
+import io.raftkv.server.replica.Hosting;
 import io.raftkv.server.replica.Replica;
 import io.raftkv.server.replica.ReplicaResources;
 import io.raftkv.server.replica.ReplicaSettings;
@@ -40,7 +41,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a simulated server runs beside its Raft nodes, from a start to its end: the {@link Replica}s, routes and
@@ -107,7 +107,7 @@ final class SimulatedMachine {
                 ServerConfig.Upkeep.DEFAULTS,
                 AUTH);
         this.first = Replica.open(
-                settings, resources(new Lifecycle(), tokens, SimulatedMachine::unobserved, null), node, store);
+                settings, resources(new Lifecycle(), tokens, SimulatedMachine::unobserved, Hosting.FIRST), node, store);
         var table = new RoutingTable(config.clusterId(), List.of(), first.withCatalog());
         var forwarder = new Forwarder(
                 table,
@@ -131,8 +131,7 @@ final class SimulatedMachine {
             MvccStore store,
             ServerInterceptor observer,
             Lifecycle lifecycle) {
-        var hosting = new ReplicaResources.Hosting(
-                first, local.calls(), WatchMemory.unlimited(), new CompositeMeterRegistry());
+        var hosting = new Hosting.Shared(first, local.calls(), WatchMemory.unlimited(), new CompositeMeterRegistry());
         var resources = resources(lifecycle, tokens.forKeyspace(settings.clusterId()), observer, hosting);
         var replica = Replica.open(settings, resources, node, store);
         lifecycle.add(local.serve(replica.serve()));
@@ -140,10 +139,7 @@ final class SimulatedMachine {
     }
 
     private ReplicaResources resources(
-            Lifecycle lifecycle,
-            Tokens itsTokens,
-            ServerInterceptor observer,
-            ReplicaResources.@Nullable Hosting hosting) {
+            Lifecycle lifecycle, Tokens itsTokens, ServerInterceptor observer, Hosting hosting) {
         return new ReplicaResources(
                 lifecycle,
                 process,

@@ -223,7 +223,10 @@ final class ConsensusMistakes {
                     "reads that were sent to a lost leader are forgotten",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.request.PendingReads", "asked.values().forEach(lost -> waiting.addAll(lost.reads()));", "")),
+                    ofCore(
+                            "node.request.PendingReads",
+                            "asked.values().forEach(lost -> waiting.addAll(lost.reads()));",
+                            "")),
             // Reads time out in a healthy cluster. The message to the leader, or its answer, was lost.
             Mutant.of(
                     "a read whose message was lost is not sent again",

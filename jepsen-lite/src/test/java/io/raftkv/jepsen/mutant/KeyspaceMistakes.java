@@ -19,7 +19,10 @@ final class KeyspaceMistakes {
                     "an idle group never quiesces",
                     trial("none").seconds(4),
                     1,
-                    ofCore("node.interceptor.Interceptors", "pacing.quiesces(now, isBusy || !space.takesWrites())", "false")),
+                    ofCore(
+                            "node.interceptor.Interceptors",
+                            "pacing.quiesces(now, isBusy || !space.takesWrites())",
+                            "false")),
             Mutant.of(
                     "a keyspace waits for ever for a founder whose machine was lost before it could start",
                     trial("lost-founder.txt").nodes(5).seconds(12),

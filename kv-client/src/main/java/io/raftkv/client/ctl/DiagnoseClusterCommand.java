@@ -1,8 +1,8 @@
 package io.raftkv.client.ctl;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.ctl.diagnose.Finding;
 import io.raftkv.client.ctl.diagnose.Problem;
 import io.raftkv.client.ctl.diagnose.Survey;

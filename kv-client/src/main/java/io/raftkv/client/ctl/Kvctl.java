@@ -1,26 +1,5 @@
 package io.raftkv.client.ctl;
 
-import io.raftkv.client.ctl.cluster.AlarmCommand;
-import io.raftkv.client.ctl.kv.CompactionCommand;
-import io.raftkv.client.ctl.cluster.DefragCommand;
-import io.raftkv.client.ctl.kv.DelCommand;
-import io.raftkv.client.ctl.kv.ElectCommand;
-import io.raftkv.client.ctl.cluster.EndpointCommand;
-import io.raftkv.client.ctl.kv.GetCommand;
-import io.raftkv.client.ctl.kv.HistoryCommand;
-import io.raftkv.client.ctl.keyspace.KeyspaceCommand;
-import io.raftkv.client.ctl.kv.LeaseCommand;
-import io.raftkv.client.ctl.kv.LockCommand;
-import io.raftkv.client.ctl.kv.MakeMirrorCommand;
-import io.raftkv.client.ctl.cluster.MemberCommand;
-import io.raftkv.client.ctl.cluster.MembersCommand;
-import io.raftkv.client.ctl.cluster.MoveLeaderCommand;
-import io.raftkv.client.ctl.kv.PutCommand;
-import io.raftkv.client.ctl.backup.SnapshotCommands;
-import io.raftkv.client.ctl.cluster.StatusCommand;
-import io.raftkv.client.ctl.kv.TxnCommand;
-import io.raftkv.client.ctl.kv.UndoCommand;
-import io.raftkv.client.ctl.kv.WatchKeysCommand;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
@@ -31,6 +10,14 @@ import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.ServerPort;
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.ctl.apply.ApplyCommand;
+import io.raftkv.client.ctl.backup.SnapshotCommands;
+import io.raftkv.client.ctl.cluster.AlarmCommand;
+import io.raftkv.client.ctl.cluster.DefragCommand;
+import io.raftkv.client.ctl.cluster.EndpointCommand;
+import io.raftkv.client.ctl.cluster.MemberCommand;
+import io.raftkv.client.ctl.cluster.MembersCommand;
+import io.raftkv.client.ctl.cluster.MoveLeaderCommand;
+import io.raftkv.client.ctl.cluster.StatusCommand;
 import io.raftkv.client.ctl.format.ByteFormat;
 import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.Durations;
@@ -39,6 +26,19 @@ import io.raftkv.client.ctl.format.JsonFormat;
 import io.raftkv.client.ctl.format.OutputFormat;
 import io.raftkv.client.ctl.format.SimpleFormat;
 import io.raftkv.client.ctl.format.TableFormat;
+import io.raftkv.client.ctl.keyspace.KeyspaceCommand;
+import io.raftkv.client.ctl.kv.CompactionCommand;
+import io.raftkv.client.ctl.kv.DelCommand;
+import io.raftkv.client.ctl.kv.ElectCommand;
+import io.raftkv.client.ctl.kv.GetCommand;
+import io.raftkv.client.ctl.kv.HistoryCommand;
+import io.raftkv.client.ctl.kv.LeaseCommand;
+import io.raftkv.client.ctl.kv.LockCommand;
+import io.raftkv.client.ctl.kv.MakeMirrorCommand;
+import io.raftkv.client.ctl.kv.PutCommand;
+import io.raftkv.client.ctl.kv.TxnCommand;
+import io.raftkv.client.ctl.kv.UndoCommand;
+import io.raftkv.client.ctl.kv.WatchKeysCommand;
 import io.raftkv.common.ShellWords;
 import io.raftkv.common.StandardOutput;
 import java.io.IOException;
@@ -366,7 +366,8 @@ public final class Kvctl {
      * @param login the user there, or null
      * @param name the keyspace there, or empty
      */
-    public KvClient connect(List<Endpoint> others, Optional<TlsConfig> secured, @Nullable Credentials login, String name) {
+    public KvClient connect(
+            List<Endpoint> others, Optional<TlsConfig> secured, @Nullable Credentials login, String name) {
         var config = KvClientConfig.of(others);
         try {
             config = config.withKeyspace(name);

@@ -22,7 +22,7 @@ import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.rights.Caller;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** etcd's KV service. */
 public final class KvService extends KVGrpc.KVImplBase {
@@ -54,26 +54,29 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        write((written, room) -> written.put(request, room), observer);
+        write(ReplicatedStore::put, request, observer);
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
-        write((written, room) -> written.deleteRange(request, room), observer);
+        write(ReplicatedStore::deleteRange, request, observer);
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-        write((written, room) -> written.txn(request, room), observer);
+        write(ReplicatedStore::txn, request, observer);
     }
 
-    private <A> void write(
-            BiFunction<ReplicatedStore, ResponseLimit, CompletableFuture<A>> write, StreamObserver<A> observer) {
-        var memory = ResponseMemory.current();
-        Responses.send(
-                SessionService.write(
-                        Authentication.as(store), written -> memory.build(room -> write.apply(written, room))),
-                observer);
+    /** A method of the store that may change keys. */
+    private interface Write<Q, A> {
+        CompletableFuture<A> apply(ReplicatedStore store, Q request, ResponseLimit limit);
+    }
+
+    private <Q, A> void write(Write<Q, A> write, Q request, StreamObserver<A> observer) {
+        ReplicatedStore ofCaller = SessionService.inCurrentSession(Authentication.as(store));
+        ResponseMemory memory = ResponseMemory.current();
+        Function<ResponseLimit, CompletableFuture<A>> attempt = limit -> write.apply(ofCaller, request, limit);
+        Responses.send(SessionService.ifSupported(() -> memory.build(attempt)), observer);
     }
 
     @Override

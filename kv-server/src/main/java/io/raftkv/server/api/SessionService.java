@@ -21,7 +21,6 @@ import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.OpenSession;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -64,20 +63,18 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
      *
      * @param ticket the content of the header
      */
-    private record WriteOfSession(SessionService sessions, SessionTicket ticket) {
-        <T> CompletableFuture<T> run(ReplicatedStore store, Function<ReplicatedStore, CompletableFuture<T>> write) {
-            return sessions.onceKnown(() -> write.apply(store.in(ticket)));
-        }
+    private record WriteOfSession(SessionService sessions, SessionTicket ticket) {}
+
+    /** The store whose writes belong to the session in the current call's header; {@code store} itself without that header. */
+    static ReplicatedStore inCurrentSession(ReplicatedStore store) {
+        var current = CURRENT.get();
+        return current == null ? store : store.in(current.ticket());
     }
 
-    /**
-     * Executes the write of the current call. If the call has a session's header, the write is executed in that
-     * session.
-     */
-    static <T> CompletableFuture<T> write(
-            ReplicatedStore store, Function<ReplicatedStore, CompletableFuture<T>> write) {
+    /** Executes the write of the current call, unless it names a session and some member does not support sessions. */
+    static <T> CompletableFuture<T> ifSupported(Supplier<CompletableFuture<T>> write) {
         var current = CURRENT.get();
-        return current == null ? write.apply(store) : current.run(store, write);
+        return current == null ? write.get() : current.sessions().onceKnown(write);
     }
 
     /** Reads the header with which a write names its session. */

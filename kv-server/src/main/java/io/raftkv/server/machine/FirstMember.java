@@ -27,6 +27,7 @@ import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.members.RemovalWatch;
 import io.raftkv.server.members.RetirementWatch;
 import io.raftkv.server.observe.HttpEndpoints;
+import io.raftkv.server.replica.Hosting;
 import io.raftkv.server.replica.Replica;
 import io.raftkv.server.replica.ReplicaResources;
 import io.raftkv.server.replica.ReplicaSettings;
@@ -155,7 +156,7 @@ public final class FirstMember {
                 machine.observer(),
                 machine.meters().registry(),
                 machine.transport()::nonces,
-                /* hosting= */ null);
+                Hosting.FIRST);
     }
 
     /** Answers other servers, and notices changes that concern this member. */

@@ -25,6 +25,7 @@ import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.lifecycle.ThreadShare;
 import io.raftkv.server.members.Pause;
+import io.raftkv.server.replica.Hosting;
 import io.raftkv.server.replica.Replica;
 import io.raftkv.server.replica.ReplicaResources;
 import io.raftkv.server.replica.ReplicaSettings;
@@ -241,7 +242,7 @@ public final class FurtherKeyspaces {
                 machine.observer().of(settings.keyspace()),
                 new CompositeMeterRegistry(), // records nothing; see KeyspaceMeters
                 machine.transport()::nonces,
-                new ReplicaResources.Hosting(
+                new Hosting.Shared(
                         first.replica(),
                         local.calls(),
                         watches,

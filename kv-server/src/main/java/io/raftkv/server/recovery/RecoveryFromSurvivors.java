@@ -1,7 +1,7 @@
 package io.raftkv.server.recovery;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.node.RecoverCluster;

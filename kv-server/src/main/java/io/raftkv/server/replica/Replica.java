@@ -129,7 +129,7 @@ public final class Replica {
     /** A machine may have hundreds of hosted replicas, so these check nothing while they are idle. */
     private AfterWrites watchQuota() {
         var watch = new QuotaWatch(store, quota, alarms, settings.node().raft().self(), settings.keyspace());
-        var whileIdle = resources.hosting() == null ? Duration.ofSeconds(1) : null;
+        var whileIdle = resources.hosting().idleCheckInterval();
         var afterWrites =
                 resources.lifecycle().add(new AfterWrites(resources.checks(), "quota", watch, QUOTA_WINDOW, whileIdle));
         store.onWrite(afterWrites::written);
@@ -163,11 +163,11 @@ public final class Replica {
 
     /** Copies the users without waiting for a client, so that later changes in the first keyspace have no effect here. */
     private AuthCopy firstUsers() {
-        var hosting = resources.hosting();
-        if (hosting == null || !settings.copiesAuth()) {
+        Replica first = resources.hosting().firstReplica(this);
+        if (first.equals(this) || !settings.copiesAuth()) {
             return AuthCopy.NONE;
         }
-        var copy = AuthCopy.of(hosting.first().store()::auth, store, requests);
+        var copy = AuthCopy.of(first.store()::auth, store, requests);
         repeatUntilDone("auth-copy", copy::ensure);
         return copy;
     }

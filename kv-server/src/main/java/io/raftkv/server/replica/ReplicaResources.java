@@ -3,10 +3,8 @@ package io.raftkv.server.replica;
 import io.grpc.ServerInterceptor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.node.Scheduler;
-import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.lifecycle.Lifecycle;
-import io.raftkv.server.watch.WatchMemory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a machine, real or simulated, gives to a {@link Replica}. A replica uses no other thread, clock or random number.
@@ -32,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param observer sees all calls, for meters and logs
  * @param registry receives the meters of its parts
  * @param nonces those of the cluster's bootstrap, as far as the machine knows them
- * @param hosting null for the first keyspace
+ * @param hosting whether it belongs to the first keyspace or to another
  */
 public record ReplicaResources(
         Lifecycle lifecycle,
@@ -47,15 +44,4 @@ public record ReplicaResources(
         ServerInterceptor observer,
         MeterRegistry registry,
         Supplier<Map<Long, Long>> nonces,
-        @Nullable Hosting hosting) {
-
-    /**
-     * What the replicas of the keyspaces besides the first share on their machine.
-     *
-     * @param first knows the machines, and the users who may back up the cluster
-     * @param calls limits their calls together
-     * @param watches limits the memory of their watches together
-     * @param registry receives the few meters that have the name of the keyspace as a label
-     */
-    public record Hosting(Replica first, OpenCalls calls, WatchMemory watches, MeterRegistry registry) {}
-}
+        Hosting hosting) {}

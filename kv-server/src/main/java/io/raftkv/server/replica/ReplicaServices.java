@@ -7,14 +7,12 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.raftkv.server.api.AuthService;
 import io.raftkv.server.api.BackupService;
-import io.raftkv.server.api.ClusterService;
 import io.raftkv.server.api.ElectionService;
 import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.KvService;
 import io.raftkv.server.api.LeaseService;
 import io.raftkv.server.api.LockService;
 import io.raftkv.server.api.MaintenanceService;
-import io.raftkv.server.api.ReplicasService;
 import io.raftkv.server.api.ResponseHeaders;
 import io.raftkv.server.api.SessionService;
 import io.raftkv.server.api.WatchService;
@@ -35,7 +33,6 @@ import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.upkeep.KeyspaceMeters;
-import io.raftkv.server.watch.WatchMemory;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +47,7 @@ public final class ReplicaServices {
     private final Replica replica;
     private final ReplicaSettings settings;
     private final ReplicaResources resources;
-    private final ReplicaResources.@Nullable Hosting hosting;
+    private final Hosting hosting;
     private final ClusterVersion version;
     private final AuthCopy firstUsers;
     private final ResponseHeaders headers;
@@ -83,13 +80,8 @@ public final class ReplicaServices {
         this.headers =
                 new ResponseHeaders(settings.clusterId(), settings.node().raft().self(), node::term);
         replica.store().respondWith(headers::at);
-        this.calls =
-                new OpenCalls(settings.clients(), hosting == null ? "clients" : "the keyspace " + settings.keyspace());
-        this.rateLimit = hosting == null
-                ? null
-                : resources
-                        .lifecycle()
-                        .add(new RateLimit(resources.scheduler(), hosting.registry(), settings.keyspace()));
+        this.calls = new OpenCalls(settings.clients(), hosting.callers(settings.keyspace()));
+        this.rateLimit = hosting.newRateLimit(settings.keyspace(), resources);
         this.leaderRequired = resources
                 .lifecycle()
                 .add(new LeaderRequired(
@@ -117,7 +109,7 @@ public final class ReplicaServices {
     private List<ServerInterceptor> interceptors(@Nullable BooleanSupplier isRetiring, Authentication users) {
         return Stream.of(
                         resources.observer(), // first, so that it also sees what the others refuse
-                        hosting == null ? null : hosting.calls(), // like the next, for all hosted keyspaces together
+                        hosting.calls(), // like the next, for all hosted keyspaces together
                         calls, // are too many calls open, is the request malformed, or the server stopping?
                         rateLimit, // only hosted keyspaces have a rate
                         isRetiring == null ? null : leaderRequired.unless(isRetiring), // no leader, or leaving?
@@ -129,11 +121,8 @@ public final class ReplicaServices {
 
     /** See {@link Replica#serve(KeyspacesService, BooleanSupplier, HttpEndpoints)}. */
     ServedKeyspace open(KeyspacesService keyspaces, BooleanSupplier isRetiring, HttpEndpoints pages) {
-        var cluster = hosting == null
-                ? new ClusterService(replica.members(), replica.memberChanges(), replica.store())
-                : new ReplicasService(
-                        settings.keyspace(), replica.members(), hosting.first().members(), replica.store());
-        var first = hosting == null ? this : hosting.first().services();
+        var cluster = hosting.newClusterService(settings.keyspace(), replica);
+        var first = hosting.firstReplica(replica).services();
         var services = new ArrayList<ServerServiceDefinition>();
         add(services, interceptors(isRetiring, authentication), aboutTheData());
         add(services, interceptors(() -> false, authentication), List.of(maintenance, cluster, keyspaces));
@@ -143,18 +132,16 @@ public final class ReplicaServices {
                 List.of(new BackupService(
                         replica.node(), maintenance, first.maintenance, firstUsers, resources.nonces())));
         var served = new ServedKeyspace(settings.clusterId(), replica.node()::status, services, pages, calls);
-        if (hosting != null) {
-            resources
-                    .lifecycle()
-                    .add(new KeyspaceMeters(
-                            hosting.registry(),
-                            settings.keyspace(),
-                            replica.node(),
-                            replica.store(),
-                            replica.quota(),
-                            new KeyspaceMeters.Counts(
-                                    served.requests(), maintenance.backupsSent(), maintenance.backupsFailed())));
-        }
+        hosting.addMeters(registry -> resources
+                .lifecycle()
+                .add(new KeyspaceMeters(
+                        registry,
+                        settings.keyspace(),
+                        replica.node(),
+                        replica.store(),
+                        replica.quota(),
+                        new KeyspaceMeters.Counts(
+                                served.requests(), maintenance.backupsSent(), maintenance.backupsFailed()))));
         return served;
     }
 
@@ -186,7 +173,7 @@ public final class ReplicaServices {
                 settings.clients().maxWatches(),
                 settings.clients().maxWatchesPerConnection(),
                 resources.resultBytes() / 2,
-                hosting == null ? WatchMemory.unlimited() : hosting.watches());
+                hosting.watches());
         var streams = settings.streams();
         var watches = resources
                 .lifecycle()

@@ -1,6 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.raft.node.status.LeaderJob;
+
 /**
  * Is told what happens to a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
  * called one at a time and in the order of the events. They may block and may close the node, which delays only this

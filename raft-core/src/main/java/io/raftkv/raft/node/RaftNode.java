@@ -1,18 +1,17 @@
 package io.raftkv.raft.node;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.common.Payloads;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.pipeline.Pipeline;
 import io.raftkv.raft.node.pipeline.Shutdown;
 import io.raftkv.raft.node.request.ClientRequests;
 import io.raftkv.raft.node.request.CommandLimit;
 import io.raftkv.raft.node.request.ObservedAnswer;
 import io.raftkv.raft.node.status.RaftMetrics;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.common.Payloads;
-import io.raftkv.common.Uninterrupted;
-import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.core.LogEntry;
-import io.raftkv.raft.core.MembershipChange;
-import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
@@ -22,14 +21,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One server of a Raft cluster, and the entry point for programs that embed raft-core.

@@ -3,7 +3,6 @@ package io.raftkv.raft.node;
 import static io.raftkv.raft.core.Invariants.require;
 
 import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
@@ -217,7 +216,6 @@ public record RaftNodeConfig(
                     snapshots.maxHeldLogBytes());
         });
     }
-
 
     /** The settings that a {@code with} method can change. */
     private final class Draft {

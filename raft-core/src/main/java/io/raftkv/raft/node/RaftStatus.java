@@ -2,7 +2,6 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.PeerProgress;
-import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RoleName;
 import java.util.List;
 
@@ -33,9 +32,4 @@ public record RaftStatus(
         long appliedIndex,
         Configuration configuration,
         boolean configurationIsCommitted,
-        List<PeerProgress> progress) {
-
-
-
-
-}
+        List<PeerProgress> progress) {}

@@ -1,8 +1,8 @@
 package io.raftkv.raft.node;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.raftkv.raft.node.loop.LoopPools;
 import io.raftkv.raft.node.loop.ThreadLoop;
-import com.sun.management.OperatingSystemMXBean;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
 import java.lang.management.ManagementFactory;

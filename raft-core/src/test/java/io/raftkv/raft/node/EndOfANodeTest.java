@@ -1,6 +1,5 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.node.status.RaftMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +9,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.storage.NioDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.node.pipeline.Applier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.pipeline.Applier;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;

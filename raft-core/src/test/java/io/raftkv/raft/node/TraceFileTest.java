@@ -1,6 +1,5 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.node.status.ObservedCore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.status.ObservedCore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

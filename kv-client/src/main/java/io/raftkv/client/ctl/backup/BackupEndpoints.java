@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.backup;
 
-import io.raftkv.client.ctl.Escapes;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
+import io.raftkv.client.ctl.Escapes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

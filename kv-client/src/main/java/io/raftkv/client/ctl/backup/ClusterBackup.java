@@ -1,8 +1,5 @@
 package io.raftkv.client.ctl.backup;
 
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.HumanBytes;
-import io.raftkv.client.ctl.Kvctl;
 import io.raftkv.client.Backups;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KeyspaceOverview;
@@ -11,6 +8,9 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.UnavailableException;
+import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.HumanBytes;
+import io.raftkv.client.ctl.Kvctl;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;

@@ -1,13 +1,13 @@
 package io.raftkv.client.ctl.backup;
 
-import io.raftkv.client.ctl.cluster.EndpointHealthCheck;
-import io.raftkv.client.ctl.KvutlCommand;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.SnapshotResult;
+import io.raftkv.client.ctl.KvutlCommand;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.backup.BackupEndpoints.Answer;
+import io.raftkv.client.ctl.cluster.EndpointHealthCheck;
 import io.raftkv.common.LockFile;
 import java.io.IOException;
 import java.io.OutputStream;

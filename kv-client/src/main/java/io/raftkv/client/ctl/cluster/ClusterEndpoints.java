@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Kvctl;
-import io.raftkv.client.ctl.LostException;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
+import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.client.ctl.LostException;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,9 +1,9 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.EndpointHash;
 import io.raftkv.client.ctl.format.EndpointHealth;
 import io.raftkv.client.ctl.format.EndpointStatus;

@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Kvctl;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.Kvctl;
 import io.raftkv.client.ctl.format.EndpointHealth;
 import java.time.Duration;
 import java.util.List;

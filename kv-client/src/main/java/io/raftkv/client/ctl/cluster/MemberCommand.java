@@ -1,13 +1,13 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberList;
 import io.raftkv.client.UnavailableException;
+import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
+import io.raftkv.client.ctl.Subcommand;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.EndpointStatus;
 import io.raftkv.client.ctl.format.OutputFormat;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.raftkv.client.ctl.keyspace;
 
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.KeyspaceOverview;
 import io.raftkv.client.Keyspaces;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.UnavailableException;
+import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.Sizes;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.raftkv.client.ctl.keyspace;
 
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.HumanBytes;
-import io.raftkv.client.ctl.Kvctl;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Table;
 import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.KeyspaceList.Keyspace;
 import io.raftkv.client.KeyspaceList.Machine;
 import io.raftkv.client.KeyspaceList.Replica;
 import io.raftkv.client.KeyspaceOverview;
+import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.HumanBytes;
+import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Table;
 import io.raftkv.client.ctl.format.EtcdJson;
 import java.util.Comparator;
 import java.util.List;

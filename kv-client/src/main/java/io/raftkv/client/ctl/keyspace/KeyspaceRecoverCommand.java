@@ -1,15 +1,15 @@
 package io.raftkv.client.ctl.keyspace;
 
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.backup.SnapshotCommands;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Backups;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.backup.SnapshotCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

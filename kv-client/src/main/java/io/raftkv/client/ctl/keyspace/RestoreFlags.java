@@ -1,11 +1,11 @@
 package io.raftkv.client.ctl.keyspace;
 
+import io.raftkv.client.Backups;
+import io.raftkv.client.KvClient;
 import io.raftkv.client.ctl.Escapes;
 import io.raftkv.client.ctl.HumanBytes;
 import io.raftkv.client.ctl.Kvctl;
 import io.raftkv.client.ctl.Style;
-import io.raftkv.client.Backups;
-import io.raftkv.client.KvClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

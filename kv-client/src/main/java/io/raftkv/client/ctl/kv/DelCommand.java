@@ -1,8 +1,8 @@
 package io.raftkv.client.ctl.kv;
 
+import io.raftkv.client.Delete;
 import io.raftkv.client.ctl.Style;
 import io.raftkv.client.ctl.Subcommand;
-import io.raftkv.client.Delete;
 import io.raftkv.client.ctl.syntax.DelArguments;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

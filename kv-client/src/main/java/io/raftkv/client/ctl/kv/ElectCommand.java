@@ -1,12 +1,12 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Get;
 import io.raftkv.client.GetResult;
 import io.raftkv.client.Header;
 import io.raftkv.client.KvClient;
+import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.OutputFormat;
 import java.time.Duration;
 import java.util.List;

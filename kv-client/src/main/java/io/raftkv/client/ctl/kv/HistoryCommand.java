@@ -1,11 +1,11 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
-import io.raftkv.client.ctl.Table;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchEvents;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.Table;
 import io.raftkv.client.ctl.format.TableCells;
 import java.util.ArrayList;
 import java.util.List;

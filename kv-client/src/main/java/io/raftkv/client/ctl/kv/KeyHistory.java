@@ -1,6 +1,5 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.LostException;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Get;
 import io.raftkv.client.Header;
@@ -10,6 +9,7 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchEvents;
+import io.raftkv.client.ctl.LostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

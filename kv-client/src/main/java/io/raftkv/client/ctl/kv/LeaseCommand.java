@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.kv;
 
+import io.raftkv.client.KvException;
+import io.raftkv.client.Leases;
 import io.raftkv.client.ctl.LostException;
 import io.raftkv.client.ctl.Style;
 import io.raftkv.client.ctl.Subcommand;
-import io.raftkv.client.KvException;
-import io.raftkv.client.Leases;
 import io.raftkv.client.ctl.format.TableCells;
 import io.raftkv.client.ctl.syntax.LeaseId;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.AtExit;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.Get;
 import io.raftkv.client.HeldLock;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Txn;
+import io.raftkv.client.ctl.AtExit;
+import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.OutputFormat;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.AtExit;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Subcommand;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
@@ -11,6 +8,9 @@ import io.raftkv.client.HistoryReplacedException;
 import io.raftkv.client.KvException;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.TlsConfig;
+import io.raftkv.client.ctl.AtExit;
+import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.Subcommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

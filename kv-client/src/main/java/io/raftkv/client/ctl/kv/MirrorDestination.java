@@ -1,6 +1,5 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.LostException;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Compare;
 import io.raftkv.client.Delete;
@@ -15,6 +14,7 @@ import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import io.raftkv.client.TxnResult;
 import io.raftkv.client.UnavailableException;
+import io.raftkv.client.ctl.LostException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.Subcommand;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Put;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.syntax.PutArguments;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -1,6 +1,5 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.LostException;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Compare;
 import io.raftkv.client.Get;
@@ -13,6 +12,7 @@ import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Txn;
+import io.raftkv.client.ctl.LostException;
 import io.raftkv.client.ctl.format.ControlCharacters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Get;
 import io.raftkv.client.HistoryCompactedException;
@@ -11,9 +8,12 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Watch;
-import io.raftkv.client.ctl.kv.Undo.Outcome;
+import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.EtcdJson;
+import io.raftkv.client.ctl.kv.Undo.Outcome;
 import io.raftkv.common.ShellWords;
 import java.util.EnumMap;
 import java.util.Locale;

@@ -1,7 +1,5 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.KvClient;
@@ -9,6 +7,8 @@ import io.raftkv.client.Previous;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.Watcher;
+import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.format.GoString;
 import io.raftkv.client.ctl.syntax.LineScanner;
 import io.raftkv.client.ctl.syntax.MalformedTxnException;

@@ -1,9 +1,9 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.client.ctl.HumanBytes;
 import io.raftkv.client.ctl.Style;
 import io.raftkv.client.ctl.Table;
+import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.BackupFile;
 import io.raftkv.server.backup.restore.Restore;

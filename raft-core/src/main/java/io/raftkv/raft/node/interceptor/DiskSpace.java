@@ -1,8 +1,5 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.AppendEntriesResponse;
 import io.raftkv.raft.core.EntryType;
@@ -10,6 +7,9 @@ import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.storage.FreeSpace;
 import java.nio.ByteBuffer;
 import java.util.List;

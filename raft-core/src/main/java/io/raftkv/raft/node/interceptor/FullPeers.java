@@ -1,11 +1,11 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.ProposalsRefused;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.Refusal;
+import io.raftkv.raft.node.Environment;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

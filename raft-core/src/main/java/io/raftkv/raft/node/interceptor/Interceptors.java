@@ -1,21 +1,7 @@
 package io.raftkv.raft.node.interceptor;
 
-import org.jspecify.annotations.Nullable;
-import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.Input;
-import io.raftkv.raft.core.InstallSnapshot;
-import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.PersistentState;
-import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.storage.RaftStorage;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that changes what the core receives or sends, in the order in which a message and its response pass it. The core's
@@ -27,7 +13,8 @@ import java.util.function.Consumer;
  * @param pacing withholds ticks while an idle group quiesces
  * @param acks drops repeated acknowledgements, and confirms a round of reads without waiting for the disk
  */
-public record Interceptors(WipedServerGuard wipedServer, LostEntries lostEntries, DiskSpace space, Pacing pacing, AckPolicy acks) {
+public record Interceptors(
+        WipedServerGuard wipedServer, LostEntries lostEntries, DiskSpace space, Pacing pacing, AckPolicy acks) {
 
     /** The part of a peer's message that the core receives; null if it is dropped. */
     public @Nullable Message inbound(Message message, long now) {

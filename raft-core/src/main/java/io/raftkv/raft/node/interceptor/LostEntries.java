@@ -1,12 +1,12 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.AppendEntriesResponse.Rejected;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.status.RaftMetrics;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,12 +1,12 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.Host;
-import io.raftkv.raft.node.status.ObservedCore;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.Host;
+import io.raftkv.raft.node.status.ObservedCore;
 import io.raftkv.raft.transport.Freight.Idle;
 import java.util.ArrayList;
 import java.util.List;

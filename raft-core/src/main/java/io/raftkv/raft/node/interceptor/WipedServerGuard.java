@@ -1,14 +1,14 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.raft.node.status.Removals;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.ConfigurationEntry;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.status.Removals;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.StorageException;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

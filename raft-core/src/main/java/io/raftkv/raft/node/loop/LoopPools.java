@@ -1,8 +1,8 @@
 package io.raftkv.raft.node.loop;
 
-import io.raftkv.raft.node.status.Listeners;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.status.Listeners;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;

@@ -133,7 +133,8 @@ final class StallDetector {
                         .anyMatch(call -> call.getClassName().startsWith(CompletableFuture.class.getName()))) {
             return BLOCKED;
         }
-        if (looks >= LOOKS_IN_APPLY && Stream.of(stack).anyMatch(call -> call.getMethodName().equals("callStateMachine"))) {
+        if (looks >= LOOKS_IN_APPLY
+                && Stream.of(stack).anyMatch(call -> call.getMethodName().equals("callStateMachine"))) {
             return SLOW_APPLY;
         }
         return looks >= LOOKS_IN_OTHER_WORK ? SLOW_WORK : null;

@@ -1,9 +1,9 @@
 package io.raftkv.raft.node.loop;
 
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.node.LoopBody;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,19 +1,19 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.request.GrantedReads;
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.loop.FailStop;
-import io.raftkv.raft.node.status.Listeners;
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.StepObserver.Stage;
+import io.raftkv.raft.node.loop.FailStop;
+import io.raftkv.raft.node.request.GrantedReads;
+import io.raftkv.raft.node.status.Listeners;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,6 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
 
     /** Installs the snapshot that ends at {@code lastIncludedIndex}, then runs {@code done}. */
     private record Install<R>(long lastIncludedIndex, Runnable done) implements Job<R> {}
-
 
     private final ConcurrentLinkedQueue<Job<R>> jobs = new ConcurrentLinkedQueue<>();
 
@@ -254,7 +253,6 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
             throw e;
         }
     }
-
 
     private static <R> void failAll(List<@Nullable CompletableFuture<R>> waiting, RaftException reason) {
         for (CompletableFuture<R> answer : waiting) {

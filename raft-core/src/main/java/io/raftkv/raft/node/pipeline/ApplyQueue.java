@@ -1,15 +1,15 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.request.ClientRequests;
-import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.node.status.Removals;
-import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.request.ClientRequests;
+import io.raftkv.raft.node.status.Removals;
 import io.raftkv.raft.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,27 +1,15 @@
 package io.raftkv.raft.node.pipeline;
 
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.interceptor.Interceptors;
-import io.raftkv.raft.node.status.StatusPublisher;
 import io.raftkv.raft.node.request.ClientRequests;
 import io.raftkv.raft.node.status.LeaderTracker;
-import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.status.ObservedCore;
+import io.raftkv.raft.node.status.StatusPublisher;
 import java.util.function.LongSupplier;
-import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.Input;
-import io.raftkv.raft.core.InstallSnapshot;
-import io.raftkv.raft.core.LogEntry;
-import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.PersistentState;
-import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.storage.RaftStorage;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
 
 /**
  * The first stage of the pipeline, and the only one that uses {@link Raft}. {@link #run} is one turn: it passes all queued inputs to

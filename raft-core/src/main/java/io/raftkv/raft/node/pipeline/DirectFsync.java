@@ -1,7 +1,7 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.storage.RaftStorage;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,23 +1,14 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.interceptor.AckPolicy;
-import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.raft.node.snapshot.SnapshotLoop;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.PersistentState;
-import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.storage.RaftStorage;
-import java.util.ArrayList;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.interceptor.AckPolicy;
+import io.raftkv.raft.node.snapshot.SnapshotLoop;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
 
 /**
  * Hands the core's {@link Effects} to the network and to the other stages, and brings their results back. All its work runs on the
@@ -33,7 +24,6 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
 
     /** Whether the state machine was asked to make its state durable and has not finished yet. */
     private boolean persisting;
-
 
     EffectDispatcher(Pipeline<R> parts) {
         this.parts = parts;
@@ -139,7 +129,6 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
     public void snapshotInstalled() {
         parts.inbox.complete(parts.applyQueue::installed);
     }
-
 
     @Override
     public RaftStatus status() {

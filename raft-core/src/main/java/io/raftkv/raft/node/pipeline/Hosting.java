@@ -1,12 +1,12 @@
 package io.raftkv.raft.node.pipeline;
 
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
-import io.raftkv.raft.node.status.ObservedCore;
 import io.raftkv.raft.node.interceptor.Pacing;
 import io.raftkv.raft.node.interceptor.Quiescence;
+import io.raftkv.raft.node.status.ObservedCore;
 import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.RaftStorage;
 

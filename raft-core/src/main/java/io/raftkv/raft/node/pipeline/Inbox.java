@@ -1,21 +1,11 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.Input;
-import io.raftkv.raft.core.InstallSnapshot;
-import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.PersistentState;
-import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.node.Loop;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
 
 /** What other threads have queued for the next turn of the {@link ConsensusLoop}. Any thread may add; only that loop takes. */
 final class Inbox {
@@ -26,7 +16,6 @@ final class Inbox {
 
     /** From this node's other loops. Bounded by the work that the consensus loop has given them. */
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
-
 
     Inbox(Loop loop) {
         this.loop = loop;

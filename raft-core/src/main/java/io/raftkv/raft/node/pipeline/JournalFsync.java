@@ -1,8 +1,8 @@
 package io.raftkv.raft.node.pipeline;
 
+import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;

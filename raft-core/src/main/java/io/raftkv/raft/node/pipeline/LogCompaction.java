@@ -1,10 +1,10 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.interceptor.DiskSpace;
-import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Input.StatePersisted.Followers;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.interceptor.DiskSpace;
 import io.raftkv.raft.storage.RaftStorage;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

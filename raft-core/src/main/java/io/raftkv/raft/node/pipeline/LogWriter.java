@@ -1,15 +1,15 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.loop.FailStop;
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.StepObserver.Stage;
+import io.raftkv.raft.node.loop.FailStop;
 import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;

@@ -1,42 +1,36 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.interceptor.Interceptors;
-import io.raftkv.raft.node.status.StatusPublisher;
-import io.raftkv.raft.node.interceptor.WipedServerGuard;
-import io.raftkv.raft.node.interceptor.AckPolicy;
-import io.raftkv.raft.node.status.AnnouncedMembers;
-import io.raftkv.raft.node.request.ClientRequests;
-import io.raftkv.raft.node.interceptor.DiskSpace;
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.loop.FailStop;
-import io.raftkv.raft.node.status.LeaderTracker;
-import io.raftkv.raft.node.status.Listeners;
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.node.interceptor.LostEntries;
-import io.raftkv.raft.node.status.ObservedCore;
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.RaftListener;
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.raft.node.status.Removals;
-import io.raftkv.raft.node.snapshot.SnapshotLoop;
-import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.core.ReadPolicy;
-import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
-import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogEntry;
-import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.ReadPolicy;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftListener;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.interceptor.AckPolicy;
+import io.raftkv.raft.node.interceptor.DiskSpace;
+import io.raftkv.raft.node.interceptor.Interceptors;
+import io.raftkv.raft.node.interceptor.LostEntries;
+import io.raftkv.raft.node.interceptor.WipedServerGuard;
+import io.raftkv.raft.node.loop.FailStop;
+import io.raftkv.raft.node.request.ClientRequests;
+import io.raftkv.raft.node.snapshot.SnapshotLoop;
+import io.raftkv.raft.node.status.AnnouncedMembers;
+import io.raftkv.raft.node.status.LeaderTracker;
+import io.raftkv.raft.node.status.Listeners;
+import io.raftkv.raft.node.status.ObservedCore;
+import io.raftkv.raft.node.status.RaftMetrics;
+import io.raftkv.raft.node.status.Removals;
+import io.raftkv.raft.node.status.StatusPublisher;
 import io.raftkv.raft.storage.RaftStorage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /** Creates, connects, starts and closes the parts of a node, and passes the calls of {@code RaftNode} to them. It makes no decisions. */
@@ -110,7 +104,14 @@ public final class Pipeline<R> {
         this.listeners = new Listeners(environment, raft, applier);
         this.applyQueue = new ApplyQueue<>(raft.log(), appliedIndex, raft.self(), applier, writer, removals);
         this.snapshots = new SnapshotLoop<>(
-                stateMachine, applier::install, config.snapshots(), storage.freeSpace(), environment, dispatcher, metrics, onFailure);
+                stateMachine,
+                applier::install,
+                config.snapshots(),
+                storage.freeSpace(),
+                environment,
+                dispatcher,
+                metrics,
+                onFailure);
         this.requests = new ClientRequests<>(config, raft, environment, applier, this::step);
         this.leadership = new LeaderTracker(raft, metrics);
         var lostEntries = new LostEntries(raft, metrics);
@@ -129,7 +130,7 @@ public final class Pipeline<R> {
                 storage.participants(),
                 removals,
                 status::ofLastTurn,
-change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
+                change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
                 loop::takeTurn,
                 onFailure);
         this.interceptors = new Interceptors(wipedServer, lostEntries, space, hosting.pacing(), acks);
@@ -141,7 +142,6 @@ change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
         metrics.queue("writes", writer::waiting);
         metrics.queue("batches", applier::waiting);
     }
-
 
     private long turn(long now) {
         return consensus.run(now);
@@ -159,7 +159,6 @@ change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
         loop.start();
         interceptors.wipedServer().start(inbox::receive, snapshots::receive);
     }
-
 
     public WipedServerGuard wipedServer() {
         return interceptors.wipedServer();
@@ -191,7 +190,7 @@ change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
     }
 
     public RaftStatus status() {
- return status.current();
+        return status.current();
     }
 
     public long term() {
@@ -235,7 +234,6 @@ change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
         applier.stop();
         snapshots.stop(); // last, because closing a snapshot of the state machine may throw
     }
-
 
     /** The core counts as started this much earlier, and so its first election comes sooner. */
     private static long headStartNanos(RaftNodeConfig config, Environment environment) {

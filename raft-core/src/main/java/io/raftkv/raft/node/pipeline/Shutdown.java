@@ -1,31 +1,17 @@
 package io.raftkv.raft.node.pipeline;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.common.Payloads;
-import io.raftkv.common.Uninterrupted;
-import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.core.LogEntry;
-import io.raftkv.raft.core.MembershipChange;
-import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,7 +97,6 @@ public final class Shutdown {
         }
     }
 
-
     /** Closes the parts, or waits for the thread that is closing them to call {@link #markClosed}. */
     public void close() {
         Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : closeParts::run);
@@ -128,5 +113,4 @@ public final class Shutdown {
             Thread.currentThread().interrupt();
         }
     }
-
 }

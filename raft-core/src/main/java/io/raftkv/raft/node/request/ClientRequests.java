@@ -1,10 +1,5 @@
 package io.raftkv.raft.node.request;
 
-import io.raftkv.raft.node.interceptor.DiskSpace;
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.status.LeaderTracker;
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.EntryType;
@@ -13,6 +8,11 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.interceptor.DiskSpace;
+import io.raftkv.raft.node.status.LeaderTracker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftkv.raft.node.request;
 
-import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.RaftStatus;
 import java.util.function.Supplier;
 
 /**

@@ -2,6 +2,7 @@ package io.raftkv.raft.node.request;
 
 import io.raftkv.raft.node.RaftException;
 import java.util.List;
+
 /** The reads that the leader has confirmed, and that wait until their index is applied (D 6.4). The {@code Applier} holds them. */
 public interface GrantedReads {
     /** Reads that may be served when {@code readIndex} is applied. The earliest deadline applies to all of them. */

@@ -1,11 +1,11 @@
 package io.raftkv.raft.node.request;
 
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Refusal;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.raftkv.raft.node.request;
 
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Refusal;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

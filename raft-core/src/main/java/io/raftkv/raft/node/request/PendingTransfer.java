@@ -1,8 +1,8 @@
 package io.raftkv.raft.node.request;
 
-import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.core.Effects.RefusedTransfer;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.RaftException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

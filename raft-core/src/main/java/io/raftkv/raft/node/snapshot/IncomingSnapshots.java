@@ -1,10 +1,10 @@
 package io.raftkv.raft.node.snapshot;
 
+import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.FreeSpace;

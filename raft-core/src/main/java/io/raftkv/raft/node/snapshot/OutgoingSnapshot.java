@@ -1,8 +1,8 @@
 package io.raftkv.raft.node.snapshot;
 
+import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.Transport;

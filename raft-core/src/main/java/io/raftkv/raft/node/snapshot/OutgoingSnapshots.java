@@ -1,13 +1,13 @@
 package io.raftkv.raft.node.snapshot;
 
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.StorageException;

@@ -1,22 +1,22 @@
 package io.raftkv.raft.node.snapshot;
 
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.loop.FailStop;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.StateMachine;
-import java.util.function.BiConsumer;
-import io.raftkv.raft.core.Input;
-import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.node.loop.FailStop;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.FreeSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,11 +1,11 @@
 package io.raftkv.raft.node.status;
 
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.Scheduler;
-import io.raftkv.raft.core.Raft;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

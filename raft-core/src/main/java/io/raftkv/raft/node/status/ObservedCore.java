@@ -1,10 +1,10 @@
 package io.raftkv.raft.node.status;
 
-import io.raftkv.raft.node.ServerState;
-import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.ServerState;
+import io.raftkv.raft.node.StepObserver;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.raftkv.raft.node.status;
 
-import io.raftkv.raft.node.RaftStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
@@ -10,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

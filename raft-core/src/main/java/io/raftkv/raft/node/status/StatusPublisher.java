@@ -1,22 +1,10 @@
 package io.raftkv.raft.node.status;
 
-import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.raft.core.RoleName;
-import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.Input;
-import io.raftkv.raft.core.InstallSnapshot;
-import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.storage.RaftStorage;
-import java.util.ArrayList;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftStatus;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
 
 /** Makes the state of the core visible to other threads after each turn of the consensus loop. Any thread may read it. */
 public final class StatusPublisher {
@@ -28,7 +16,12 @@ public final class StatusPublisher {
     private final Lag lag = new Lag();
     private volatile RaftStatus status;
 
-    public StatusPublisher(Raft raft, Listeners.ApplyProgress applier, AnnouncedMembers members, Removals removals, Listeners listeners) {
+    public StatusPublisher(
+            Raft raft,
+            Listeners.ApplyProgress applier,
+            AnnouncedMembers members,
+            Removals removals,
+            Listeners listeners) {
         this.raft = raft;
         this.applier = applier;
         this.members = members;

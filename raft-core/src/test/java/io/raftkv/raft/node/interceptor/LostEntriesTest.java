@@ -1,8 +1,5 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.InMemoryStateMachine;
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.Nothing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -10,6 +7,9 @@ import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.AppendEntriesResponse.Rejected;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.Nothing;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;

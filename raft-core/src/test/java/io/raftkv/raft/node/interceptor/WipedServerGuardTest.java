@@ -1,7 +1,5 @@
 package io.raftkv.raft.node.interceptor;
 
-import io.raftkv.raft.node.status.StatusPublisher;
-import io.raftkv.raft.node.status.Removals;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.AppendEntries;
@@ -12,6 +10,8 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.status.Removals;
+import io.raftkv.raft.node.status.StatusPublisher;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;

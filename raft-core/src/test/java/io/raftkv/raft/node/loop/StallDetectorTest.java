@@ -1,18 +1,18 @@
 package io.raftkv.raft.node.loop;
 
-import io.raftkv.raft.node.pipeline.Applier;
-import io.raftkv.raft.node.InMemoryStateMachine;
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.SystemEnvironment;
-import io.raftkv.raft.node.Gated;
-import io.raftkv.raft.node.NoNetwork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.Gated;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.NoNetwork;
+import io.raftkv.raft.node.SystemEnvironment;
+import io.raftkv.raft.node.pipeline.Applier;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.storage.NioDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.raftkv.raft.node.loop;
 
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.node.LoopBody;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.concurrent.DefaultEventExecutor;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.request.GrantedReads;
-import io.raftkv.raft.node.InMemoryStateMachine;
-import io.raftkv.raft.node.request.PendingReads;
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.status.RaftMetrics;
-import io.raftkv.raft.node.SystemEnvironment;
-import io.raftkv.raft.node.NoNetwork;
-import io.raftkv.raft.node.Nothing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.NoNetwork;
+import io.raftkv.raft.node.Nothing;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.SystemEnvironment;
+import io.raftkv.raft.node.request.GrantedReads;
+import io.raftkv.raft.node.request.PendingReads;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.raftkv.raft.node.pipeline;
 
-import io.raftkv.raft.node.Host;
-import io.raftkv.raft.node.status.RaftMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Effects.Write;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Proposal;
+import io.raftkv.raft.node.Host;
+import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.Journal;
 import io.raftkv.raft.storage.JournaledLog;

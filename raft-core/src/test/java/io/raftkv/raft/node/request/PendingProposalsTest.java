@@ -1,10 +1,10 @@
 package io.raftkv.raft.node.request;
 
-import io.raftkv.raft.node.RaftException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Refusal;
+import io.raftkv.raft.node.RaftException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

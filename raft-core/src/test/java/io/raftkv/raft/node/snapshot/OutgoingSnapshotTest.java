@@ -1,6 +1,5 @@
 package io.raftkv.raft.node.snapshot;
 
-import io.raftkv.raft.node.RaftNodeConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.Configuration;
@@ -8,6 +7,7 @@ import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
