@@ -27,13 +27,19 @@
  * <tr><td>{@code upkeep}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
  * <tr><td>{@code budget}</td><td>the limit on the memory that is held for clients</td></tr>
  * <tr><td>{@code keyspace}</td><td>places and moves the replicas of keyspaces</td></tr>
+ * <tr><td>{@code backup.restore}, {@code recovery}</td><td>a new cluster or keyspace from a backup, or from the disks of
+ *     stopped servers</td></tr>
+ * <tr><td>{@code api.flow}</td><td>charges each call to the memory limit, and applies backpressure</td></tr>
  * <tr><td>{@code api.admission}</td><td>the checks on a request: limits, leader, users</td></tr>
  * <tr><td>{@code api}</td><td>the gRPC services, which only translate</td></tr>
- * <tr><td>{@code api.route}, {@code api.port}</td><td>how a request finds its keyspace; the ports for clients</td></tr>
+ * <tr><td>{@code api.route}, {@code api.json}, {@code api.port}</td><td>how a request finds its keyspace; JSON over HTTP;
+ *     the ports for clients</td></tr>
  * <tr><td>{@code lifecycle}</td><td>runs and closes parts, and shares threads</td></tr>
  * <tr><td>{@code replica}</td><td>puts one replica of a keyspace together, and lists the order of the checks</td></tr>
  * <tr><td>{@code machine}</td><td>gives the replicas their disks and threads</td></tr>
  * <tr><td>{@code server} itself</td><td>starts and stops all of this</td></tr>
+ * <tr><td>{@code diagnose}, {@code kubernetes}, {@code localcluster.live}</td><td>parts of the programs below: examines
+ *     directories and logs; shrinks a StatefulSet; shows a running cluster</td></tr>
  * <tr><td>{@code backup.command}, {@code localcluster}, {@code training}</td><td>programs: {@code kvutl}, {@code cluster},
  *     and the preparation of the first start</td></tr>
  * </table>

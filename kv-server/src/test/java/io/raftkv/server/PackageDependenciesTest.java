@@ -6,6 +6,15 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.TreeSet;
+import java.nio.file.Path;
+import java.util.List;
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.stream.IntStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.core.importer.Location;
@@ -133,4 +142,25 @@ class PackageDependenciesTest {
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..")
             .allowEmptyShould(true);
+
+    @ArchTest
+    static void theMapNamesEveryPackageAfterThoseThatItUses(JavaClasses classes) throws IOException {
+        List<String> rows = List.of(Files.readString(Path.of("src/main/java/io/raftkv/server/package-info.java")).split("<tr>"));
+        var wrong = new TreeSet<String>();
+        for (JavaClass type : classes.that(resideInAPackage("io.raftkv.server.."))) {
+            int row = rowOf(type, rows);
+            if (row < 0) {
+                wrong.add(type.getPackageName() + " is missing");
+            }
+            type.getDirectDependenciesFromSelf().stream().map(each -> each.getTargetClass())
+                    .filter(used -> used.getPackageName().startsWith("io.raftkv.server") && rowOf(used, rows) > row)
+                    .forEach(used -> wrong.add(type.getPackageName() + " uses " + used.getPackageName()));
+        }
+        assertThat(wrong).isEmpty();
+    }
+
+    private static int rowOf(JavaClass type, List<String> rows) {
+        String name = "{@code " + type.getPackageName().replace("io.raftkv.server.", "").replace("io.raftkv.", "") + "}";
+        return IntStream.range(0, rows.size()).filter(i -> rows.get(i).split("</td>", 2)[0].contains(name)).findFirst().orElse(-1);
+    }
 }

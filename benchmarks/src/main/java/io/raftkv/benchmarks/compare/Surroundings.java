@@ -42,23 +42,6 @@ public final class Surroundings {
                 .findFirst();
     }
 
-    /** Ports on loopback that are currently free. */
-    public static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            List<Integer> ports = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                ports.add(socket.getLocalPort());
-            }
-            return ports;
-        } finally {
-            for (var socket : sockets) {
-                socket.close();
-            }
-        }
-    }
 
     /** Date, number of processors, operating system and Java version, for the heading of a table. */
     public static String describe() {

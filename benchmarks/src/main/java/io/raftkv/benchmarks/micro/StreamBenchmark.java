@@ -2,6 +2,7 @@ package io.raftkv.benchmarks.micro;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.raft.core.LogEntry;
@@ -39,7 +40,7 @@ public class StreamBenchmark extends Microbenchmark {
     /** Starts the receiver, and returns when it responds. */
     @Setup(Level.Trial)
     public void connect() throws IOException, InterruptedException {
-        var ports = Surroundings.freePorts(2);
+        var ports = FreePorts.pick(2);
         leftovers = Leftovers.below(Surroundings.target());
         transport = StreamPeer.transport(StreamPeer.LEADER, ports.get(0), StreamPeer.FOLLOWER, ports.get(1));
         leader = new StreamLeader(transport);

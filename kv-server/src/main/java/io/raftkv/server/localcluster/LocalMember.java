@@ -1,5 +1,6 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.server.config.MemberFlags;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -44,15 +45,9 @@ record LocalMember(String name, int clientPort, int peerPort) {
 
     /** The flags that start this server in a cluster of {@code all}. */
     List<String> serverFlags(Path clusterDir, List<LocalMember> all) {
-        return List.of(
-                "--name=" + name,
-                "--data-dir=" + dataDir(clusterDir),
-                "--listen-client-urls=" + clientUrl(),
-                "--listen-peer-urls=" + peerUrl(),
-                "--initial-cluster="
-                        + all.stream()
-                                .map(member -> member.name + "=" + member.peerUrl())
-                                .collect(Collectors.joining(",")),
-                "--initial-cluster-token=" + CLUSTER_TOKEN);
+var flags = MemberFlags.of(name, dataDir(clusterDir), clientUrl(), peerUrl());
+flags.add(MemberFlags.initialCluster(all.stream(), LocalMember::name, LocalMember::peerUrl));
+flags.add("--initial-cluster-token=" + CLUSTER_TOKEN);
+return flags;
     }
 }

@@ -1,5 +1,8 @@
 package io.raftkv.server.training;
 
+import java.io.UncheckedIOException;
+import io.raftkv.server.config.MemberFlags;
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.LogOutput;
@@ -93,25 +96,18 @@ public record TrainingRun(Path directory, Duration load) {
      */
     static KvServer start(Path directory, List<String> urls, int number) {
         int servers = urls.size() / 2;
-        var initialCluster = IntStream.range(0, servers)
-                .mapToObj(i -> "n" + i + "=" + urls.get(i))
-                .collect(Collectors.joining(","));
+        var initialCluster = MemberFlags.initialCluster(IntStream.range(0, servers).boxed(), i -> "n" + i, urls::get);
         return start(
                 directory,
                 "n" + number,
                 urls.get(servers + number),
                 urls.get(number),
-                "--initial-cluster=" + initialCluster);
+                initialCluster);
     }
 
     private static KvServer start(Path directory, String name, String clientUrl, String peerUrl, String... more) {
-        var flags = new ArrayList<>(List.of(
-                "--name=" + name,
-                "--data-dir=" + directory.resolve(name),
-                "--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl));
+        var flags = MemberFlags.of(name, directory.resolve(name), clientUrl, peerUrl);
+flags.addAll(MemberFlags.advertising(clientUrl, peerUrl));
         flags.addAll(List.of(more));
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         return KvServer.start(ServerCommand.parse(flags, Map.of(), out).orElseThrow());
@@ -119,26 +115,11 @@ public record TrainingRun(Path directory, Duration load) {
 
     /** Ports that were free a moment ago. If another program takes one, there is no load this time. */
     private static List<String> freeUrls(int count) {
-        var sockets = new ArrayList<ServerSocket>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream()
-                    .map(socket -> "http://127.0.0.1:" + socket.getLocalPort())
-                    .toList();
-        } catch (IOException e) {
-            throw new StartRefusedException("no port is free: " + e.getMessage(), e);
-        } finally {
-            sockets.forEach(TrainingRun::close);
-        }
+try {
+return FreePorts.pick(count).stream().map(port -> "http://127.0.0.1:" + port).toList();
+} catch (UncheckedIOException e) {
+throw new StartRefusedException("no port is free: " + e.getMessage(), e);
+}
     }
 
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException ignored) {
-            // It has not been used.
-        }
-    }
 }

@@ -16,6 +16,14 @@ public sealed interface AppendEntriesResponse extends Message {
      * @param matchIndex index of the last entry that the request covered
      */
     record Accepted(long from, long to, long term, long round, long matchIndex) implements AppendEntriesResponse {
+        /**
+         * A response that confirms the round, but acknowledges no entry. It may be sent before anything is durable: it says only
+         * that the follower has not voted in a later term until now, which no crash can undo. Reads need no more (D 6.4).
+         */
+        public Accepted withoutEntries() {
+            return new Accepted(from, to, term, round, /* matchIndex= */ 0);
+        }
+
         @Override
         public String toString() {
             return DebugText.message(this, "round=" + round + ", matchIndex=" + matchIndex);

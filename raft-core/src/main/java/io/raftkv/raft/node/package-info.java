@@ -1,6 +1,9 @@
 /**
  * A complete server of a Raft cluster, for programs that embed one. Start at {@link io.raftkv.raft.node.RaftNode}.
  *
+ * <p>This package has the public types. The work is done in {@code pipeline} (the loops below), {@code request} (what clients wait
+ * for), {@code interceptor} (what changes the core's messages), {@code snapshot}, {@code status} and {@code loop} (threads).
+ *
  * <p>A request passes through three loops. The {@code ConsensusLoop} owns the core, the {@code LogWriter} the disk, and
  * the {@code Applier} the state machine. Each loop handles all queued work as one batch, and they communicate through
  * queues. A fourth loop, the {@code SnapshotLoop}, does the slow work: making the state durable, and transferring

@@ -257,4 +257,9 @@ class RulesTest {
         var metadata = new SnapshotMetadata(new LogPosition(lastIndex, 1), Configuration.of(1L, 2L, 3L));
         return new InstallSnapshot(2, 1, 1, metadata);
     }
+
+    @Test
+    void responseThatDoesNotWaitForTheDiskAcknowledgesNoEntry() {
+        assertThat(new AppendEntriesResponse.Accepted(2, 1, 3, 4, 5).withoutEntries()).isEqualTo(new AppendEntriesResponse.Accepted(2, 1, 3, 4, 0));
+    }
 }

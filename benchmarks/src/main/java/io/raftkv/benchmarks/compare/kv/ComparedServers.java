@@ -2,6 +2,8 @@ package io.raftkv.benchmarks.compare.kv;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.server.config.MemberFlags;
+import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.ProcessUse;
 import io.raftkv.benchmarks.compare.Surroundings;
@@ -39,7 +41,7 @@ public final class ComparedServers implements AutoCloseable {
         this.javaOptions = javaOptions;
         this.size = size;
         this.moreFlags = List.copyOf(moreFlags);
-        this.ports = Surroundings.freePorts(2 * size);
+        this.ports = FreePorts.pick(2 * size);
         this.leftovers = Leftovers.below(Surroundings.target());
     }
 
@@ -124,19 +126,11 @@ public final class ComparedServers implements AutoCloseable {
     public void start(int i, List<String> flagsNow) throws IOException {
         String clientUrl = HOST + ports.get(i);
         String peerUrl = HOST + ports.get(size + i);
-        String cluster = IntStream.range(0, size)
-                .mapToObj(n -> "n" + n + "=" + HOST + ports.get(size + n))
-                .collect(Collectors.joining(","));
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--name=n" + i,
-                "--data-dir=" + dataDirectory(i),
-                "--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster=" + cluster,
-                "--initial-cluster-token=compare"));
+List<String> command = MemberFlags.of("n" + i, dataDirectory(i), clientUrl, peerUrl);
+command.addFirst(program.toString());
+command.addAll(MemberFlags.advertising(clientUrl, peerUrl));
+command.add(MemberFlags.initialCluster(IntStream.range(0, size).boxed(), n -> "n" + n, n -> HOST + ports.get(size + n)));
+command.add("--initial-cluster-token=compare");
         command.addAll(moreFlags);
         command.addAll(flagsNow);
         var builder = new ProcessBuilder(command)

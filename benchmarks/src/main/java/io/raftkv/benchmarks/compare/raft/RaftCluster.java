@@ -1,5 +1,6 @@
 package io.raftkv.benchmarks.compare.raft;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.Measurement;
 import io.raftkv.benchmarks.compare.ProcessUse;
@@ -29,7 +30,7 @@ final class RaftCluster implements AutoCloseable {
         String classPath = ClassPaths.of(library);
         var cluster = new RaftCluster(Leftovers.below(Surroundings.target()));
         try {
-            var ports = Surroundings.freePorts(SIZE);
+            var ports = FreePorts.pick(SIZE);
             for (int member = 0; member < SIZE; member++) {
                 cluster.members.add(MemberProcess.start(library, classPath, member, ports, cluster.leftovers));
             }

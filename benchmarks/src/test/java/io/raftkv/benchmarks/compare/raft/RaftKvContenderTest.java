@@ -2,6 +2,7 @@ package io.raftkv.benchmarks.compare.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Surroundings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,7 @@ class RaftKvContenderTest {
 
     @Test
     void threeMembersAnswerBothKindsOfLoad(@TempDir Path directory) throws Exception {
-        var ports = Surroundings.freePorts(3);
+        var ports = FreePorts.pick(3);
         List<Contender> members = new ArrayList<>();
         try {
             for (int member = 0; member < 3; member++) {

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.explore;
 
+import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
@@ -177,6 +178,7 @@ final class IsolatedServer {
         List<Message> durableNow = server.write(effects);
         var following = inputs(effects.messages());
         following.addAll(inputs(durableNow));
+        confirmRoundsEarly(effects);
         for (var request : effects.entriesToRead()) {
             following.add(new Input.EntriesRead(request, server.written().entries(request)));
         }
@@ -193,6 +195,15 @@ final class IsolatedServer {
             }
         }
         return following;
+    }
+
+    /** A real node does this only sometimes. The search covers that, because any message may be lost. */
+    private void confirmRoundsEarly(Effects effects) {
+        for (Message message : effects.messagesWhenDurable()) {
+            if (server.isSlow() && message instanceof Accepted answer && answer.round() > 0 && answer.to() != server.id()) {
+                sent.add(answer.withoutEntries());
+            }
+        }
     }
 
     /** Sends the messages to others, and returns those to itself. */

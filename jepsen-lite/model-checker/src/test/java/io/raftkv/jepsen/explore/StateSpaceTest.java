@@ -103,6 +103,15 @@ class StateSpaceTest {
     }
 
     @Test
+    @Tag("slow")
+    void roundMayBeConfirmedBeforeTheFsyncButEntriesMayNot() throws IOException {
+        var change = Replacement.ofCore("core.AppendEntriesResponse", "/* matchIndex= */ 0", "matchIndex");
+
+        assertThat(new StateSpace(new Bounds(2, 2, 0, 1, 1, 1)).search(progress -> true)).isEmpty();
+        assertThat(search(List.of(change), new int[] {2, 2, 1, 1, 1, 1}, Duration.ofDays(1))).isEqualTo("");
+    }
+
+    @Test
     void wayCanBeRepeatedInTheExplorer() throws IOException {
         var found = search(Mistakes.VOTE_NOT_WRITTEN.changes(), new int[] {3, 2, 0, 0, 1, 0}, Duration.ofDays(1));
 

@@ -71,14 +71,10 @@ public final class AckPolicy {
         return waiting;
     }
 
-    /**
-     * The term need not be durable for this. A confirmation says that this server has not voted in a later term until now,
-     * which no crash can undo.
-     */
     private void confirmRound(Accepted answer, long now) {
         boolean isNewRound = last != null && last.term() == answer.term() && last.round() < answer.round();
         if (isNewRound && now - diskHeardAt < quietNanos) {
-            network.accept(new Accepted(answer.from(), answer.to(), answer.term(), answer.round(), 0));
+            network.accept(answer.withoutEntries());
         }
     }
 }
