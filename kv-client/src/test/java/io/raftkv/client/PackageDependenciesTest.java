@@ -16,8 +16,18 @@ class PackageDependenciesTest {
     private static final Pattern NAME = Pattern.compile("io\\.raftkv\\.client((?:\\.[a-z]\\w*)*)[.;]");
 
     /** Each may use those before it, and the generated classes. */
-    private static final List<String> ORDER =
-            List.of("", ".ctl.format", ".ctl.syntax", ".ctl.diagnose", ".ctl.apply", ".ctl");
+    private static final List<String> ORDER = List.of(
+            "",
+            ".ctl.format",
+            ".ctl.syntax",
+            ".ctl.diagnose",
+            ".ctl.apply",
+            ".ctl.command",
+            ".ctl.kv",
+            ".ctl.cluster",
+            ".ctl.backup",
+            ".ctl.keyspace",
+            ".ctl");
 
     @Test
     void packagesDependInOneDirection() throws IOException {

@@ -5,15 +5,9 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.TreeSet;
-import java.nio.file.Path;
-import java.util.List;
+
 import com.tngtech.archunit.core.domain.JavaClass;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import java.nio.file.Files;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -24,8 +18,14 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.raftkv.server.api.KvService;
 import io.raftkv.server.api.LeaseService;
 import io.raftkv.server.api.WatchService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 
 /** Which module may depend on which, and which packages of the server may use gRPC. */
 @AnalyzeClasses(
@@ -145,14 +145,16 @@ class PackageDependenciesTest {
 
     @ArchTest
     static void theMapNamesEveryPackageAfterThoseThatItUses(JavaClasses classes) throws IOException {
-        List<String> rows = List.of(Files.readString(Path.of("src/main/java/io/raftkv/server/package-info.java")).split("<tr>"));
+        List<String> rows = List.of(Files.readString(Path.of("src/main/java/io/raftkv/server/package-info.java"))
+                .split("<tr>"));
         var wrong = new TreeSet<String>();
         for (JavaClass type : classes.that(resideInAPackage("io.raftkv.server.."))) {
             int row = rowOf(type, rows);
             if (row < 0) {
                 wrong.add(type.getPackageName() + " is missing");
             }
-            type.getDirectDependenciesFromSelf().stream().map(each -> each.getTargetClass())
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(each -> each.getTargetClass())
                     .filter(used -> used.getPackageName().startsWith("io.raftkv.server") && rowOf(used, rows) > row)
                     .forEach(used -> wrong.add(type.getPackageName() + " uses " + used.getPackageName()));
         }
@@ -160,7 +162,11 @@ class PackageDependenciesTest {
     }
 
     private static int rowOf(JavaClass type, List<String> rows) {
-        String name = "{@code " + type.getPackageName().replace("io.raftkv.server.", "").replace("io.raftkv.", "") + "}";
-        return IntStream.range(0, rows.size()).filter(i -> rows.get(i).split("</td>", 2)[0].contains(name)).findFirst().orElse(-1);
+        String name = "{@code "
+                + type.getPackageName().replace("io.raftkv.server.", "").replace("io.raftkv.", "") + "}";
+        return IntStream.range(0, rows.size())
+                .filter(i -> rows.get(i).split("</td>", 2)[0].contains(name))
+                .findFirst()
+                .orElse(-1);
     }
 }

@@ -1,14 +1,9 @@
 package io.raftkv.benchmarks.compare;
 
 import java.io.File;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -41,7 +36,6 @@ public final class Surroundings {
                 .filter(Files::isExecutable)
                 .findFirst();
     }
-
 
     /** Date, number of processors, operating system and Java version, for the heading of a table. */
     public static String describe() {

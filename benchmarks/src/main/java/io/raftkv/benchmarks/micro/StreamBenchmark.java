@@ -2,9 +2,9 @@ package io.raftkv.benchmarks.micro;
 
 import static java.util.Objects.requireNonNull;
 
-import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.transport.Transport;
 import java.io.IOException;

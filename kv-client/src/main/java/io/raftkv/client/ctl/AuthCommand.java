@@ -2,6 +2,7 @@ package io.raftkv.client.ctl;
 
 import io.raftkv.client.Auth;
 import io.raftkv.client.RequestRefusedException;
+import io.raftkv.client.ctl.command.Subcommand;
 import picocli.CommandLine.Command;
 
 /** {@code kvctl auth ...}. */

@@ -1,5 +1,6 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.ctl.command.CommandWords;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -11,9 +12,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Explains in one line what is wrong with a command line, for all programs that are operated from a terminal. */
 public final class BadUsage {
-
-    /** Java's replacement for bytes that are invalid in the terminal's character set. */
-    static final char REPLACEMENT = '\uFFFD';
 
     private static final Pattern UNKNOWN_CHOICE =
             Pattern.compile("expected one of \\[(.*)] \\(case-insensitive\\) but was ('.*')$");
@@ -48,11 +46,7 @@ public final class BadUsage {
      * @throws IllegalArgumentException naming the first such word
      */
     public static void requireUtf8(List<String> words) {
-        for (var word : words) {
-            if (word.indexOf(REPLACEMENT) >= 0) {
-                throw new IllegalArgumentException("argument '" + word + "' is not UTF-8");
-            }
-        }
+        CommandWords.requireUtf8(words);
     }
 
     private static String unmatched(UnmatchedArgumentException bad) {

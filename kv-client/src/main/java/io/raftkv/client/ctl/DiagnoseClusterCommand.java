@@ -3,6 +3,9 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvException;
 import io.raftkv.client.ctl.backup.BackupCatalog;
+import io.raftkv.client.ctl.command.KvutlCommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.diagnose.Finding;
 import io.raftkv.client.ctl.diagnose.Problem;
 import io.raftkv.client.ctl.diagnose.Survey;
@@ -59,7 +62,8 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
 
     @Override
     public Integer call() throws InterruptedException {
-        var format = output != null ? output : kvctl().style() == Style.JSON ? Report.Output.JSON : Report.Output.TEXT;
+        var format =
+                output != null ? output : kvctl().style() == WriteOut.JSON ? Report.Output.JSON : Report.Output.TEXT;
         if (!directories.isEmpty() || !logs.isEmpty()) {
             var arguments = new ArrayList<>(List.of("--output=" + format));
             directories.forEach(directory -> arguments.add("--data-dir=" + directory));

@@ -4,6 +4,7 @@ import io.raftkv.client.Auth;
 import io.raftkv.client.Header;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.Permission;
+import io.raftkv.client.ctl.command.Subcommand;
 import io.raftkv.client.ctl.format.TableCells;
 import io.raftkv.client.ctl.syntax.KeyArguments;
 import java.util.function.Function;

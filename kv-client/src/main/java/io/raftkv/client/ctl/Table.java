@@ -13,8 +13,6 @@ public record Table(List<String> headings, List<List<String>> rows) {
 
     @Override
     public String toString() {
-        var text = new StringBuilder();
-        AsciiTable.write(headings, rows::forEach, text::append);
-        return text.toString();
+        return AsciiTable.of(headings, rows);
     }
 }

@@ -3,6 +3,9 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.Auth;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Header;
+import io.raftkv.client.ctl.command.PasswordInput;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,7 +70,7 @@ final class UserCommand extends Subcommand {
             @Option(names = "--detail", description = "Show the permissions of the roles, too.") boolean detail) {
         try (var client = kvctl().connect()) {
             var roles = client.auth().rolesOf(user);
-            var format = kvctl().format(Style.SIMPLE);
+            var format = kvctl().format(WriteOut.SIMPLE);
             if (!detail) {
                 format.user(user, roles);
                 return 0;

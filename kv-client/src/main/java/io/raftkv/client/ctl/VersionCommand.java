@@ -1,5 +1,6 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.ctl.command.Subcommand;
 import picocli.CommandLine.Command;
 
 /** {@code kvctl version}. */

@@ -8,6 +8,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.raftkv.client.FakeServer;
 import io.raftkv.client.FakeServer.Behaviour;
 import io.raftkv.client.SlowPort;
+import io.raftkv.client.ctl.command.GlobalOptions;
 import io.raftkv.client.ctl.format.Durations;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
@@ -491,7 +492,8 @@ class KvctlTest {
     /** If one argument is not UTF-8, all of them arrive byte by byte. */
     @Test
     void nameOfALockIsTheTextThatWasTypedOrRefused() {
-        var kvctl = new Kvctl(StandardCharsets.ISO_8859_1, new ByteArrayInputStream(input), new PrintStream(out));
+        var kvctl =
+                new GlobalOptions(StandardCharsets.ISO_8859_1, new ByteArrayInputStream(input), new PrintStream(out));
         var command = new CommandLine(kvctl);
 
         assertThat(kvctl.text("gr\u00C3\u00BCn", command)).isEqualTo("gr\u00FCn");

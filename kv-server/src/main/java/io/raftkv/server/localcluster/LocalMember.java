@@ -3,7 +3,6 @@ package io.raftkv.server.localcluster;
 import io.raftkv.server.config.MemberFlags;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * One server of a local cluster, which listens on loopback.
@@ -45,9 +44,9 @@ record LocalMember(String name, int clientPort, int peerPort) {
 
     /** The flags that start this server in a cluster of {@code all}. */
     List<String> serverFlags(Path clusterDir, List<LocalMember> all) {
-var flags = MemberFlags.of(name, dataDir(clusterDir), clientUrl(), peerUrl());
-flags.add(MemberFlags.initialCluster(all.stream(), LocalMember::name, LocalMember::peerUrl));
-flags.add("--initial-cluster-token=" + CLUSTER_TOKEN);
-return flags;
+        var flags = MemberFlags.of(name, dataDir(clusterDir), clientUrl(), peerUrl());
+        flags.add(MemberFlags.initialCluster(all.stream(), LocalMember::name, LocalMember::peerUrl));
+        flags.add("--initial-cluster-token=" + CLUSTER_TOKEN);
+        return flags;
     }
 }

@@ -1,25 +1,20 @@
 package io.raftkv.server.training;
 
-import java.io.UncheckedIOException;
-import io.raftkv.server.config.MemberFlags;
 import io.raftkv.common.FreePorts;
 import io.raftkv.raft.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.LogOutput;
+import io.raftkv.server.config.MemberFlags;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.StartRefusedException;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -96,18 +91,14 @@ public record TrainingRun(Path directory, Duration load) {
      */
     static KvServer start(Path directory, List<String> urls, int number) {
         int servers = urls.size() / 2;
-        var initialCluster = MemberFlags.initialCluster(IntStream.range(0, servers).boxed(), i -> "n" + i, urls::get);
-        return start(
-                directory,
-                "n" + number,
-                urls.get(servers + number),
-                urls.get(number),
-                initialCluster);
+        var initialCluster =
+                MemberFlags.initialCluster(IntStream.range(0, servers).boxed(), i -> "n" + i, urls::get);
+        return start(directory, "n" + number, urls.get(servers + number), urls.get(number), initialCluster);
     }
 
     private static KvServer start(Path directory, String name, String clientUrl, String peerUrl, String... more) {
         var flags = MemberFlags.of(name, directory.resolve(name), clientUrl, peerUrl);
-flags.addAll(MemberFlags.advertising(clientUrl, peerUrl));
+        flags.addAll(MemberFlags.advertising(clientUrl, peerUrl));
         flags.addAll(List.of(more));
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         return KvServer.start(ServerCommand.parse(flags, Map.of(), out).orElseThrow());
@@ -115,11 +106,12 @@ flags.addAll(MemberFlags.advertising(clientUrl, peerUrl));
 
     /** Ports that were free a moment ago. If another program takes one, there is no load this time. */
     private static List<String> freeUrls(int count) {
-try {
-return FreePorts.pick(count).stream().map(port -> "http://127.0.0.1:" + port).toList();
-} catch (UncheckedIOException e) {
-throw new StartRefusedException("no port is free: " + e.getMessage(), e);
-}
+        try {
+            return FreePorts.pick(count).stream()
+                    .map(port -> "http://127.0.0.1:" + port)
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw new StartRefusedException("no port is free: " + e.getMessage(), e);
+        }
     }
-
 }

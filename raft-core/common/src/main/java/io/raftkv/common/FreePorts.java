@@ -1,6 +1,5 @@
 package io.raftkv.common;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -9,6 +8,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /**
  * Ports on loopback for the servers of one run. They are below the ports that operating systems give to outgoing
@@ -44,8 +44,8 @@ public final class FreePorts {
                 return free;
             }
         }
-        throw new UncheckedIOException(new IOException("fewer than " + howMany + " ports are free in each block of " + BLOCK
-                + " on loopback, from " + FIRST + " to " + (FIRST + BLOCKS * BLOCK - 1)));
+        throw new UncheckedIOException(new IOException("fewer than " + howMany + " ports are free in each block of "
+                + BLOCK + " on loopback, from " + FIRST + " to " + (FIRST + BLOCKS * BLOCK - 1)));
     }
 
     private static List<Integer> freeFrom(int first, int howMany) {

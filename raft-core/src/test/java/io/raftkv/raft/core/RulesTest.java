@@ -260,6 +260,7 @@ class RulesTest {
 
     @Test
     void responseThatDoesNotWaitForTheDiskAcknowledgesNoEntry() {
-        assertThat(new AppendEntriesResponse.Accepted(2, 1, 3, 4, 5).withoutEntries()).isEqualTo(new AppendEntriesResponse.Accepted(2, 1, 3, 4, 0));
+        assertThat(new AppendEntriesResponse.Accepted(2, 1, 3, 4, 5).withoutEntries())
+                .isEqualTo(new AppendEntriesResponse.Accepted(2, 1, 3, 4, 0));
     }
 }

@@ -2,18 +2,17 @@ package io.raftkv.benchmarks.compare.kv;
 
 import static java.util.Objects.requireNonNull;
 
-import io.raftkv.server.config.MemberFlags;
-import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.ProcessUse;
 import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import io.raftkv.benchmarks.load.LoadWorkload;
+import io.raftkv.common.FreePorts;
+import io.raftkv.server.config.MemberFlags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,11 +125,12 @@ public final class ComparedServers implements AutoCloseable {
     public void start(int i, List<String> flagsNow) throws IOException {
         String clientUrl = HOST + ports.get(i);
         String peerUrl = HOST + ports.get(size + i);
-List<String> command = MemberFlags.of("n" + i, dataDirectory(i), clientUrl, peerUrl);
-command.addFirst(program.toString());
-command.addAll(MemberFlags.advertising(clientUrl, peerUrl));
-command.add(MemberFlags.initialCluster(IntStream.range(0, size).boxed(), n -> "n" + n, n -> HOST + ports.get(size + n)));
-command.add("--initial-cluster-token=compare");
+        List<String> command = MemberFlags.of("n" + i, dataDirectory(i), clientUrl, peerUrl);
+        command.addFirst(program.toString());
+        command.addAll(MemberFlags.advertising(clientUrl, peerUrl));
+        command.add(MemberFlags.initialCluster(
+                IntStream.range(0, size).boxed(), n -> "n" + n, n -> HOST + ports.get(size + n)));
+        command.add("--initial-cluster-token=compare");
         command.addAll(moreFlags);
         command.addAll(flagsNow);
         var builder = new ProcessBuilder(command)

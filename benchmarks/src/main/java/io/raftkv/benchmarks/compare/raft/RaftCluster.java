@@ -1,10 +1,10 @@
 package io.raftkv.benchmarks.compare.raft;
 
-import io.raftkv.common.FreePorts;
 import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.Measurement;
 import io.raftkv.benchmarks.compare.ProcessUse;
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.raftkv.benchmarks.compare.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.common.FreePorts;
-import io.raftkv.benchmarks.compare.Surroundings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

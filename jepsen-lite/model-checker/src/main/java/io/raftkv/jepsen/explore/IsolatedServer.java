@@ -200,7 +200,10 @@ final class IsolatedServer {
     /** A real node does this only sometimes. The search covers that, because any message may be lost. */
     private void confirmRoundsEarly(Effects effects) {
         for (Message message : effects.messagesWhenDurable()) {
-            if (server.isSlow() && message instanceof Accepted answer && answer.round() > 0 && answer.to() != server.id()) {
+            if (server.isSlow()
+                    && message instanceof Accepted answer
+                    && answer.round() > 0
+                    && answer.to() != server.id()) {
                 sent.add(answer.withoutEntries());
             }
         }

@@ -107,8 +107,10 @@ class StateSpaceTest {
     void roundMayBeConfirmedBeforeTheFsyncButEntriesMayNot() throws IOException {
         var change = Replacement.ofCore("core.AppendEntriesResponse", "/* matchIndex= */ 0", "matchIndex");
 
-        assertThat(new StateSpace(new Bounds(2, 2, 0, 1, 1, 1)).search(progress -> true)).isEmpty();
-        assertThat(search(List.of(change), new int[] {2, 2, 1, 1, 1, 1}, Duration.ofDays(1))).isEqualTo("");
+        assertThat(new StateSpace(new Bounds(2, 2, 0, 1, 1, 1)).search(progress -> true))
+                .isEmpty();
+        assertThat(search(List.of(change), new int[] {2, 2, 1, 1, 1, 1}, Duration.ofDays(1)))
+                .isEqualTo("");
     }
 
     @Test

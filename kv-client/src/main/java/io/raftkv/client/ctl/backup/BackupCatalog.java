@@ -1,6 +1,6 @@
 package io.raftkv.client.ctl.backup;
 
-import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -59,7 +59,8 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
         /** Refuses a name that could lead out of the directory. */
         public Entry {
             if (!NAME.matcher(name).matches()) {
-                throw new IllegalArgumentException("\"" + Escapes.of(name) + "\" is not the name of a keyspace");
+                throw new IllegalArgumentException(
+                        "\"" + ControlCharacters.escape(name) + "\" is not the name of a keyspace");
             }
         }
 
@@ -145,7 +146,7 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
         } catch (YAMLException malformed) {
             throw new IllegalArgumentException(
                     "not valid YAML: "
-                            + Escapes.of(String.valueOf(malformed.getMessage())
+                            + ControlCharacters.escape(String.valueOf(malformed.getMessage())
                                     .lines()
                                     .findFirst()
                                     .orElse("")),

@@ -4,7 +4,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
-import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,7 +45,7 @@ record BackupEndpoints(List<Answer> answering, List<Endpoint> requiringUsers) {
                     requiringUsers.add(endpoint);
                 } else {
                     warnings.add("WARNING: " + endpoint + " is not compared with the other endpoints: "
-                            + Escapes.of(reason));
+                            + ControlCharacters.escape(reason));
                 }
             }
         }

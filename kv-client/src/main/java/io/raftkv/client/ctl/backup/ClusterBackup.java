@@ -8,9 +8,9 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.UnavailableException;
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.HumanBytes;
-import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.client.ctl.command.GlobalOptions;
+import io.raftkv.client.ctl.format.ControlCharacters;
+import io.raftkv.client.ctl.format.Sizes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
@@ -35,7 +35,7 @@ final class ClusterBackup {
             "the server is an etcd, or its release is too old for --all-keyspaces. Use"
                     + " 'kvctl snapshot save FILE', and repeat that with --keyspace=NAME for each further keyspace";
 
-    private final Kvctl kvctl;
+    private final GlobalOptions kvctl;
     private final KvClient client;
     private final List<Origin> given;
     private final PrintWriter errors;
@@ -49,7 +49,7 @@ final class ClusterBackup {
     private @Nullable List<Endpoint> otherMembers;
 
     /** @param given those of the client's endpoints that answer */
-    ClusterBackup(Kvctl kvctl, KvClient client, List<Origin> given, PrintWriter errors) {
+    ClusterBackup(GlobalOptions kvctl, KvClient client, List<Origin> given, PrintWriter errors) {
         this.given = given;
         this.kvctl = kvctl;
         this.client = client;
@@ -127,7 +127,7 @@ final class ClusterBackup {
         Path file = keyspace.fileIn(directory);
         String reason = download(keyspace.name(), Backups.Source.CURRENT, endpoints, file);
         if (reason.isEmpty()) {
-            errors.println(keyspace.name() + ": saved " + HumanBytes.of(Files.size(file)));
+            errors.println(keyspace.name() + ": saved " + Sizes.of(Files.size(file)));
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
         // Without a leader, only the machine of a replica answers.
@@ -137,15 +137,16 @@ final class ClusterBackup {
         var everywhere = new ArrayList<>(endpoints);
         everywhere.addAll(otherMembers);
         if (download(keyspace.name(), Backups.Source.CURRENT, everywhere, file).isEmpty()) {
-            errors.println(keyspace.name() + ": saved " + HumanBytes.of(Files.size(file))
-                    + " from another member, because " + Escapes.of(reason));
+            errors.println(keyspace.name() + ": saved " + Sizes.of(Files.size(file)) + " from another member, because "
+                    + ControlCharacters.escape(reason));
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
         String ofStale = download(keyspace.name(), Backups.Source.ANY, latestFirst(keyspace.name(), everywhere), file);
         boolean isSaved = ofStale.isEmpty();
         errors.println("WARNING: " + keyspace.name()
                 + (isSaved ? " is stale, and may lack acknowledged writes: " : " was not saved: ")
-                + Escapes.of(isSaved || ofStale.equals(reason) ? reason : reason + "; nor a stale one: " + ofStale));
+                + ControlCharacters.escape(
+                        isSaved || ofStale.equals(reason) ? reason : reason + "; nor a stale one: " + ofStale));
         return isSaved ? keyspace.savedIn(directory, BackupCatalog.State.STALE) : keyspace;
     }
 
@@ -193,7 +194,7 @@ final class ClusterBackup {
             status = direct.status(member);
             origin = Origin.of(member, status).withNonces(direct);
         } catch (KvException silent) {
-            errors.println("WARNING: " + member + " is left out: " + Escapes.of(silent.getMessage()));
+            errors.println("WARNING: " + member + " is left out: " + ControlCharacters.escape(silent.getMessage()));
             return false;
         }
         if (origin.clusterId() == clusterId

@@ -1,6 +1,6 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
 import picocli.CommandLine.Command;
 
 /** {@code kvctl alarm ...}. */

@@ -3,8 +3,8 @@ package io.raftkv.client.ctl.cluster;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
-import io.raftkv.client.ctl.Kvctl;
-import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.command.GlobalOptions;
+import io.raftkv.client.ctl.command.LostException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -14,7 +14,7 @@ final class ClusterEndpoints {
     private boolean cluster;
 
     /** @throws LostException if a member that has started cannot be addressed, because leaving it out would pass for success */
-    List<Endpoint> of(Kvctl kvctl) {
+    List<Endpoint> of(GlobalOptions kvctl) {
         try (var client = kvctl.connect()) {
             if (!cluster) {
                 return client.endpoints();
@@ -37,7 +37,7 @@ final class ClusterEndpoints {
     }
 
     /** A replica without ports of its own serves the calls that name its keyspace at the client URL of its machine. */
-    private static List<Endpoint> ofMachines(List<Member> replicas, Kvctl kvctl) {
+    private static List<Endpoint> ofMachines(List<Member> replicas, GlobalOptions kvctl) {
         List<Member> machines;
         try (var first = kvctl.connectToFirstKeyspace()) {
             machines = first.memberList().members();

@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.cluster;
 
 import io.raftkv.client.KvException;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -2,8 +2,8 @@ package io.raftkv.client.ctl.cluster;
 
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.EndpointHash;
 import io.raftkv.client.ctl.format.EndpointHealth;
 import io.raftkv.client.ctl.format.EndpointStatus;
@@ -23,7 +23,7 @@ public final class EndpointCommand extends Subcommand {
                             + " a leader and a majority, and whether the cluster has no alarm.")
     int health(@Mixin ClusterEndpoints endpoints) {
         var checked = new EndpointHealthCheck(kvctl()).of(endpoints.of(kvctl()));
-        kvctl().format(Style.SIMPLE).health(checked);
+        kvctl().format(WriteOut.SIMPLE).health(checked);
         return checked.stream().allMatch(EndpointHealth::isHealthy) ? 0 : 1;
     }
 
@@ -39,7 +39,7 @@ public final class EndpointCommand extends Subcommand {
                 }
             }
         }
-        kvctl().format(Style.SIMPLE).status(answered, OutputFormat.Columns.ALL);
+        kvctl().format(WriteOut.SIMPLE).status(answered, OutputFormat.Columns.ALL);
         return answered.size() == all.size() ? 0 : 1;
     }
 
@@ -66,7 +66,7 @@ public final class EndpointCommand extends Subcommand {
                 }
             }
         }
-        kvctl().format(Style.SIMPLE).hashes(hashes);
+        kvctl().format(WriteOut.SIMPLE).hashes(hashes);
         return hashes.size() == all.size() ? 0 : 1;
     }
 

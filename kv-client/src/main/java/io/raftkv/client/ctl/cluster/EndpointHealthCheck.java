@@ -4,7 +4,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
-import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.client.ctl.command.GlobalOptions;
 import io.raftkv.client.ctl.format.EndpointHealth;
 import java.time.Duration;
 import java.util.List;
@@ -22,9 +22,9 @@ public final class EndpointHealthCheck {
     /** etcdctl reads the same key. It need not exist. */
     private static final Get READ = Get.of("health");
 
-    private final Kvctl kvctl;
+    private final GlobalOptions kvctl;
 
-    EndpointHealthCheck(Kvctl kvctl) {
+    EndpointHealthCheck(GlobalOptions kvctl) {
         this.kvctl = kvctl;
     }
 

@@ -4,10 +4,10 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberList;
 import io.raftkv.client.UnavailableException;
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.LostException;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -54,12 +54,16 @@ public final class MemberCommand extends Subcommand {
                     obstacles = List.of("the cluster cannot tell: " + e.getMessage());
                 }
                 if (obstacles.isEmpty()) {
-                    kvctl().println(Escapes.of(machine) + " may be " + (restart ? "restarted" : "stopped"));
+                    kvctl().println(ControlCharacters.escape(machine) + " may be "
+                            + (restart ? "restarted" : "stopped"));
                     return 0;
                 }
-                obstacles.stream().filter(told::add).map(Escapes::of).forEach(err()::println);
+                obstacles.stream()
+                        .filter(told::add)
+                        .map(ControlCharacters::escape)
+                        .forEach(err()::println);
                 if (System.nanoTime() - deadline >= 0) {
-                    throw new LostException(Escapes.of(machine) + " must keep running");
+                    throw new LostException(ControlCharacters.escape(machine) + " must keep running");
                 }
                 Thread.sleep(Duration.ofSeconds(1));
             }
@@ -88,7 +92,7 @@ public final class MemberCommand extends Subcommand {
         try (var client = kvctl().connect()) {
             requireFree(name, client);
             var role = learner ? Member.Role.LEARNER : Member.Role.VOTER;
-            kvctl().format(Style.SIMPLE).added(client.memberAdd(peerUrls, role), name);
+            kvctl().format(WriteOut.SIMPLE).added(client.memberAdd(peerUrls, role), name);
         }
         return 0;
     }
@@ -130,7 +134,7 @@ public final class MemberCommand extends Subcommand {
         long member = id(id, spec);
         try (var client = kvctl().connect()) {
             var result = change.apply(member).apply(client);
-            kvctl().format(Style.SIMPLE)
+            kvctl().format(WriteOut.SIMPLE)
                     .changed(
                             "Member " + Long.toHexString(member) + " " + done + " cluster "
                                     + Long.toHexString(result.header().clusterId()),

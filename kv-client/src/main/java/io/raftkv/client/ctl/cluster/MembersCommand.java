@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.cluster;
 
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -12,7 +12,7 @@ public final class MembersCommand extends Subcommand implements Callable<Integer
     @Override
     public Integer call() {
         try (var client = kvctl().connect()) {
-            kvctl().format(Style.TABLE).members(client.memberList());
+            kvctl().format(WriteOut.TABLE).members(client.memberList());
         }
         return 0;
     }

@@ -3,8 +3,8 @@ package io.raftkv.client.ctl.cluster;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.EndpointStatus;
 import io.raftkv.client.ctl.format.OutputFormat;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class StatusCommand extends Subcommand implements Callable<Integer>
     public Integer call() {
         try (var client = kvctl().connect()) {
             var statuses = statuses(client);
-            kvctl().format(Style.TABLE).status(statuses, OutputFormat.Columns.MAIN);
+            kvctl().format(WriteOut.TABLE).status(statuses, OutputFormat.Columns.MAIN);
             return statuses.stream().allMatch(EndpointStatus.Answered.class::isInstance) ? 0 : 1;
         }
     }

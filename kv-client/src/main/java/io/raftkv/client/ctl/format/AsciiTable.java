@@ -61,4 +61,11 @@ public final class AsciiTable {
     private static int length(String cell) {
         return cell.codePointCount(0, cell.length());
     }
+
+    /** The whole table as text. */
+    public static String of(List<String> headings, List<List<String>> rows) {
+        var text = new StringBuilder();
+        write(headings, rows::forEach, text::append);
+        return text.toString();
+    }
 }

@@ -5,9 +5,9 @@ import io.raftkv.client.Keyspaces;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.UnavailableException;
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.Sizes;
 import java.io.PrintWriter;
 import java.util.List;
@@ -138,7 +138,7 @@ public final class KeyspaceCommand extends Subcommand {
     @Command(description = "Lists the keyspaces, except the first one.")
     int list() {
         try (var client = kvctl().connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl(), Style.SIMPLE).list(overview(client, ""));
+            new KeyspaceOutput(kvctl(), WriteOut.SIMPLE).list(overview(client, ""));
         }
         return 0;
     }
@@ -148,7 +148,7 @@ public final class KeyspaceCommand extends Subcommand {
             @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Default: all")
                     String name) {
         try (var client = kvctl().connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl(), Style.TABLE).status(overview(client, name));
+            new KeyspaceOutput(kvctl(), WriteOut.TABLE).status(overview(client, name));
         }
         return 0;
     }
@@ -247,12 +247,12 @@ public final class KeyspaceCommand extends Subcommand {
     }
 
     private KeyspaceOutput output() {
-        return new KeyspaceOutput(kvctl(), Style.SIMPLE);
+        return new KeyspaceOutput(kvctl(), WriteOut.SIMPLE);
     }
 
     private KeyspaceProgress progress(KvClient client) {
         PrintWriter errors = err();
-        return new KeyspaceProgress(client.keyspaces(), note -> errors.println(Escapes.of(note)));
+        return new KeyspaceProgress(client.keyspaces(), note -> errors.println(ControlCharacters.escape(note)));
     }
 
     private ParameterException usage(String subcommand, String message) {

@@ -5,12 +5,12 @@ import io.raftkv.client.KeyspaceList.Keyspace;
 import io.raftkv.client.KeyspaceList.Machine;
 import io.raftkv.client.KeyspaceList.Replica;
 import io.raftkv.client.KeyspaceOverview;
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.HumanBytes;
-import io.raftkv.client.ctl.Kvctl;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Table;
+import io.raftkv.client.ctl.command.GlobalOptions;
+import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.format.AsciiTable;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.EtcdJson;
+import io.raftkv.client.ctl.format.Sizes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Prints the results of {@code kvctl keyspace}, in the requested format or else in {@code usual}. */
-record KeyspaceOutput(Kvctl kvctl, Style usual) {
+record KeyspaceOutput(GlobalOptions kvctl, WriteOut usual) {
     private static final List<String> KEYSPACE =
             List.of("Keyspace", "Condition", "Leader", "Replicas", "Quota", "Rate", "Wanted");
     private static final List<String> MACHINE =
@@ -29,19 +29,19 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         switch (style()) {
             case JSON -> kvctl.println(EtcdJson.of(json -> json.strings("steps", steps)));
             case FIELDS -> steps.forEach(step -> field("Step", step));
-            case SIMPLE, TABLE -> steps.forEach(step -> kvctl.println(Escapes.of(step)));
+            case SIMPLE, TABLE -> steps.forEach(step -> kvctl.println(ControlCharacters.escape(step)));
         }
     }
 
     /** A closing sentence. Programs have the exit code instead. */
     void done(String sentence) {
-        if (style() == Style.SIMPLE || style() == Style.TABLE) {
-            kvctl.println(Escapes.of(sentence));
+        if (style() == WriteOut.SIMPLE || style() == WriteOut.TABLE) {
+            kvctl.println(ControlCharacters.escape(sentence));
         }
     }
 
     void list(KeyspaceOverview all) {
-        if (style() == Style.JSON) {
+        if (style() == WriteOut.JSON) {
             kvctl.println(EtcdJson.of(json -> writeKeyspaces(json, all)));
         } else {
             print(
@@ -52,7 +52,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
 
     void status(KeyspaceOverview overview) {
         KeyspaceList all = overview.list();
-        if (style() == Style.JSON) {
+        if (style() == WriteOut.JSON) {
             kvctl.println(EtcdJson.of(
                     json -> writeKeyspaces(json, overview).objects("machines", all.machines(), KeyspaceOutput::write)));
             return;
@@ -65,7 +65,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
     }
 
     private void print(List<String> headings, List<List<String>> rows) {
-        if (style() == Style.FIELDS) {
+        if (style() == WriteOut.FIELDS) {
             for (List<String> row : rows) {
                 for (int column = 0; column < row.size(); column++) {
                     field(headings.get(column), row.get(column));
@@ -74,13 +74,14 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
             }
             return;
         }
-        var printable =
-                rows.stream().map(row -> row.stream().map(Escapes::of).toList()).toList();
-        if (style() == Style.TABLE) {
+        var printable = rows.stream()
+                .map(row -> row.stream().map(ControlCharacters::escape).toList())
+                .toList();
+        if (style() == WriteOut.TABLE) {
             var upperCase = headings.stream()
                     .map(heading -> heading.toUpperCase(Locale.ROOT))
                     .toList();
-            kvctl.println(new Table(upperCase, printable).toString().stripTrailing());
+            kvctl.println(AsciiTable.of(upperCase, printable).stripTrailing());
         } else {
             printable.forEach(row -> kvctl.println(String.join(", ", row)));
         }
@@ -100,7 +101,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
                         .sorted(Comparator.comparing(Replica::machine))
                         .map(each -> each.machine() + (each.state().equals("voter") ? "" : "(" + each.state() + ")"))
                         .collect(Collectors.joining(" ")),
-                keyspace.quotaBytes() == 0 ? "default" : HumanBytes.of(keyspace.quotaBytes()),
+                keyspace.quotaBytes() == 0 ? "default" : Sizes.of(keyspace.quotaBytes()),
                 rate == 0 ? "unlimited" : rate + "/s",
                 Integer.toString(keyspace.wantedReplicas()));
     }
@@ -111,7 +112,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
                 machine.health(),
                 machine.failureDomain(),
                 Boolean.toString(machine.draining()),
-                machine.roomBytes() == 0 ? "" : HumanBytes.of(machine.roomBytes()),
+                machine.roomBytes() == 0 ? "" : Sizes.of(machine.roomBytes()),
                 Integer.toString(machine.replicas()),
                 Integer.toString(machine.leaders()));
     }
@@ -159,7 +160,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         return keyspace.condition().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private Style style() {
+    private WriteOut style() {
         return Objects.requireNonNullElse(kvctl.style(), usual);
     }
 }

@@ -5,7 +5,7 @@ import io.raftkv.client.KeyspaceList.Condition;
 import io.raftkv.client.KeyspaceList.Keyspace;
 import io.raftkv.client.Keyspaces;
 import io.raftkv.client.UnavailableException;
-import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.command.LostException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

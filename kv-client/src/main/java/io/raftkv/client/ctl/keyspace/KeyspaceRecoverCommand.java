@@ -5,11 +5,11 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
 import io.raftkv.client.ctl.backup.SnapshotCommands;
+import io.raftkv.client.ctl.command.LostException;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
             var status = client.keyspaces().status(name);
             client.backups().dryRun(target);
             Survivor best = best(withoutCorrupt(survivors(client, status)));
-            new KeyspaceOutput(kvctl(), Style.SIMPLE)
+            new KeyspaceOutput(kvctl(), WriteOut.SIMPLE)
                     .steps(List.of(name + ": take the log on " + best.machine() + ", up to entry "
                             + best.log().lastIndex() + "; "
                             + (best.log().lastIndex() - best.log().appliedIndex())
@@ -146,7 +146,8 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
                 .filter(each -> !corrupt.contains(each) && each.log().lastIndex() > 0)
                 .toList();
         for (Survivor each : corrupt) {
-            err().println("WARNING: the replica on " + Escapes.of(each.machine()) + " has the alarm CORRUPT, so "
+            err().println("WARNING: the replica on " + ControlCharacters.escape(each.machine())
+                    + " has the alarm CORRUPT, so "
                     + (sound.isEmpty()
                             ? "its data is probably wrong; prefer a backup"
                             : "it is left out, with its log up to entry "

@@ -2,10 +2,10 @@ package io.raftkv.client.ctl.keyspace;
 
 import io.raftkv.client.Backups;
 import io.raftkv.client.KvClient;
-import io.raftkv.client.ctl.Escapes;
-import io.raftkv.client.ctl.HumanBytes;
-import io.raftkv.client.ctl.Kvctl;
-import io.raftkv.client.ctl.Style;
+import io.raftkv.client.ctl.command.GlobalOptions;
+import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.format.ControlCharacters;
+import io.raftkv.client.ctl.format.Sizes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -56,9 +56,9 @@ final class RestoreFlags {
     }
 
     /** Restores a snapshot, and waits until the keyspace has its replicas. A dry run does not read the file. */
-    void restore(Kvctl kvctl, KvClient client, Backups.Target target, Path file, PrintWriter errors)
+    void restore(GlobalOptions kvctl, KvClient client, Backups.Target target, Path file, PrintWriter errors)
             throws IOException, InterruptedException {
-        var output = new KeyspaceOutput(kvctl, Style.SIMPLE);
+        var output = new KeyspaceOutput(kvctl, WriteOut.SIMPLE);
         if (isDryRun) {
             output.steps(client.backups().dryRun(target));
             output.done("This was a dry run; nothing has changed");
@@ -67,11 +67,11 @@ final class RestoreFlags {
         long bytes = Files.size(file);
         output.steps(client.backups().restore(target, file, sent -> {
             if (sent % REPORT_EVERY_BYTES == 0) {
-                errors.println("sent " + HumanBytes.of(sent) + " of " + HumanBytes.of(bytes));
+                errors.println("sent " + Sizes.of(sent) + " of " + Sizes.of(bytes));
             }
         }));
         if (!noWait) {
-            output.done(new KeyspaceProgress(client.keyspaces(), note -> errors.println(Escapes.of(note)))
+            output.done(new KeyspaceProgress(client.keyspaces(), note -> errors.println(ControlCharacters.escape(note)))
                     .untilCopied(target.name()));
         }
     }

@@ -1,8 +1,8 @@
 package io.raftkv.client.ctl.kv;
 
 import io.raftkv.client.Delete;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.syntax.DelArguments;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,7 +22,7 @@ public final class DelCommand extends Subcommand implements Callable<Integer> {
         Delete delete = arguments.delete(kvctl().words());
         try (var client = kvctl().connect()) {
             var result = client.delete(delete);
-            kvctl().format(Style.SIMPLE).delete(result);
+            kvctl().format(WriteOut.SIMPLE).delete(result);
             if (result.deleted() >= MANY_KEYS) {
                 // One line that ends with the command, which scripts take from it.
                 err().println("kvctl del: deleted " + result.deleted() + " keys; "

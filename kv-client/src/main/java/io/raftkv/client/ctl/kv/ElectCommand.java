@@ -4,9 +4,9 @@ import io.raftkv.client.Get;
 import io.raftkv.client.GetResult;
 import io.raftkv.client.Header;
 import io.raftkv.client.KvClient;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.LostException;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.OutputFormat;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class ElectCommand extends Subcommand implements Callable<Integer> 
     }
 
     private void print(GetResult leader) {
-        kvctl().format(Style.SIMPLE).get(leader, OutputFormat.Shown.PAIRS);
+        kvctl().format(WriteOut.SIMPLE).get(leader, OutputFormat.Shown.PAIRS);
         kvctl().out().flush();
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.kv;
 
 import io.raftkv.client.Get;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
 import io.raftkv.client.ctl.syntax.GetArguments;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

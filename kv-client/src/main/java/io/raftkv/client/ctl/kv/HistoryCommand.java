@@ -3,9 +3,9 @@ package io.raftkv.client.ctl.kv;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchEvents;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
-import io.raftkv.client.ctl.Table;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.format.AsciiTable;
 import io.raftkv.client.ctl.format.TableCells;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,8 @@ public final class HistoryCommand extends Subcommand implements Callable<Integer
         try (var client = kvctl().connect()) {
             compacted = new KeyHistory(client, ByteString.copyFrom(key, kvctl().words()), this::print).read();
         }
-        if (kvctl().style() == Style.TABLE) {
-            kvctl().println(new Table(HEADINGS, rows).toString().stripTrailing());
+        if (kvctl().style() == WriteOut.TABLE) {
+            kvctl().println(AsciiTable.of(HEADINGS, rows).stripTrailing());
         }
         if (compacted > 0) {
             err().println("kvctl history: the compaction at revision " + compacted + " has discarded anything older");
@@ -43,7 +43,7 @@ public final class HistoryCommand extends Subcommand implements Callable<Integer
 
     private void print(WatchEvents events) {
         switch (kvctl().style()) {
-            case JSON, FIELDS -> kvctl().format(Style.JSON).events(events);
+            case JSON, FIELDS -> kvctl().format(WriteOut.JSON).events(events);
             case TABLE -> events.events().forEach(event -> rows.add(row(event)));
             case null, default -> events.events().forEach(event -> kvctl().println(line(event)));
         }

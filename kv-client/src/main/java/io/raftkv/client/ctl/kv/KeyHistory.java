@@ -9,7 +9,7 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchEvents;
-import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.command.LostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

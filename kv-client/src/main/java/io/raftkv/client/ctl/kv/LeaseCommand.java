@@ -2,9 +2,9 @@ package io.raftkv.client.ctl.kv;
 
 import io.raftkv.client.KvException;
 import io.raftkv.client.Leases;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.LostException;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.TableCells;
 import io.raftkv.client.ctl.syntax.LeaseId;
 import java.time.Duration;
@@ -53,8 +53,8 @@ public final class LeaseCommand extends Subcommand {
             var ttl = renew(client.leases(), id);
             if (!once) {
                 renewUntilEnded(client.leases(), id, ttl);
-                kvctl().format(Style.SIMPLE).ended(id);
-                if (kvctl().style() == Style.JSON || kvctl().style() == Style.FIELDS) {
+                kvctl().format(WriteOut.SIMPLE).ended(id);
+                if (kvctl().style() == WriteOut.JSON || kvctl().style() == WriteOut.FIELDS) {
                     // These formats print only renewals.
                     err().println("kvctl lease keep-alive: lease " + TableCells.lease(id) + " expired or revoked");
                 }
@@ -93,7 +93,7 @@ public final class LeaseCommand extends Subcommand {
 
     private Duration renew(Leases leases, long id) {
         var renewed = leases.keepAliveForResult(id);
-        kvctl().format(Style.SIMPLE).keptAlive(renewed);
+        kvctl().format(WriteOut.SIMPLE).keptAlive(renewed);
         return renewed.ttl();
     }
 }

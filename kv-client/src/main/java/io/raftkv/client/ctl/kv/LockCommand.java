@@ -4,10 +4,10 @@ import io.raftkv.client.Get;
 import io.raftkv.client.HeldLock;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Txn;
-import io.raftkv.client.ctl.AtExit;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.AtExit;
+import io.raftkv.client.ctl.command.LostException;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.OutputFormat;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class LockCommand extends Subcommand implements Callable<Integer> {
             if (!command.isEmpty()) {
                 return run(client, lock);
             }
-            kvctl().format(Style.SIMPLE).get(client.get(Get.of(lock.key())), OutputFormat.Shown.PAIRS);
+            kvctl().format(WriteOut.SIMPLE).get(client.get(Get.of(lock.key())), OutputFormat.Shown.PAIRS);
             kvctl().out().flush();
             return LostException.awaitLoss(lock, "the lock " + name + " was lost");
         }

@@ -14,7 +14,7 @@ import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import io.raftkv.client.TxnResult;
 import io.raftkv.client.UnavailableException;
-import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.command.LostException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

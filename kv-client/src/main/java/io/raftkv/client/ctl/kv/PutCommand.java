@@ -2,7 +2,7 @@ package io.raftkv.client.ctl.kv;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Put;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
 import io.raftkv.client.ctl.syntax.PutArguments;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.raftkv.client.ctl.kv;
 
-import io.raftkv.client.ctl.BadUsage;
+import io.raftkv.client.ctl.command.CommandWords;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ record TrailingCommand(CommandSpec spec, List<String> words) {
                 .map(word -> new String(word.getBytes(charset), StandardCharsets.UTF_8))
                 .toList();
         try {
-            BadUsage.requireUtf8(command);
+            CommandWords.requireUtf8(command);
             var builder = new ProcessBuilder(command).inheritIO();
             restoreLocale(builder.environment());
             builder.environment().putAll(environment);

@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.kv;
 
 import io.raftkv.client.Txn;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
 import io.raftkv.client.ctl.syntax.MalformedTxnException;
 import io.raftkv.client.ctl.syntax.TxnReader;
 import java.io.BufferedReader;

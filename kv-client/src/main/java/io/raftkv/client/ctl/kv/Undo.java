@@ -12,7 +12,7 @@ import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Txn;
-import io.raftkv.client.ctl.LostException;
+import io.raftkv.client.ctl.command.LostException;
 import io.raftkv.client.ctl.format.ControlCharacters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,9 +8,9 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Watch;
-import io.raftkv.client.ctl.LostException;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.LostException;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.EtcdJson;
 import io.raftkv.client.ctl.kv.Undo.Outcome;
@@ -163,14 +163,14 @@ public final class UndoCommand extends Subcommand implements Callable<Integer> {
         };
         if (isDryRun || needsAttention) {
             kvctl().println(
-                            kvctl().style() == Style.JSON
+                            kvctl().style() == WriteOut.JSON
                                     ? EtcdJson.of(json -> json.bytes("key", key).string("outcome", name(outcome)))
                                     : name(outcome) + " " + kvctl().printable(key));
         }
     }
 
     private void summarize(long last) {
-        if (kvctl().style() == Style.JSON) {
+        if (kvctl().style() == WriteOut.JSON) {
             kvctl().println(EtcdJson.of(json -> {
                 json.number("revision", revision).number("until", last).flag("dry_run", isDryRun);
                 for (var outcome : Outcome.values()) {

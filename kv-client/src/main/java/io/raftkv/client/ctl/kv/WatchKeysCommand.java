@@ -7,8 +7,8 @@ import io.raftkv.client.Previous;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.Watcher;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Subcommand;
+import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.command.WriteOut;
 import io.raftkv.client.ctl.format.GoString;
 import io.raftkv.client.ctl.syntax.LineScanner;
 import io.raftkv.client.ctl.syntax.MalformedTxnException;
@@ -73,7 +73,7 @@ public final class WatchKeysCommand extends Subcommand implements Callable<Integ
             var events = watcher.next();
             if (command.isEmpty()) {
                 synchronized (this) {
-                    kvctl().format(Style.SIMPLE).events(events);
+                    kvctl().format(WriteOut.SIMPLE).events(events);
                 }
                 if (kvctl().out().checkError()) {
                     return 0;

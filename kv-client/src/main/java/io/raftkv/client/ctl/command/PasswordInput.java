@@ -1,4 +1,4 @@
-package io.raftkv.client.ctl;
+package io.raftkv.client.ctl.command;
 
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
  *
  * @param in the standard input
  */
-record PasswordInput(InputStream in) {
+public record PasswordInput(InputStream in) {
 
     /** Asks for the password of an existing user. */
     String ask(String user, CommandLine command) {
@@ -22,7 +22,7 @@ record PasswordInput(InputStream in) {
     }
 
     /** Asks for a new password; on the terminal twice, because a typing error would be invisible. */
-    String askForNew(String user, boolean interactive, CommandLine command) {
+    public String askForNew(String user, boolean interactive, CommandLine command) {
         var console = interactive ? console() : null;
         var password = ask("Password of " + user + ": ", console, command);
         if (console != null

@@ -1,4 +1,4 @@
-package io.raftkv.client.ctl;
+package io.raftkv.client.ctl.command;
 
 /**
  * A task that runs when the process is ended with a signal, such as releasing a lock, so that the next client need

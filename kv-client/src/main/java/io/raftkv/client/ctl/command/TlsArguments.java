@@ -1,4 +1,4 @@
-package io.raftkv.client.ctl;
+package io.raftkv.client.ctl.command;
 
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.TlsConfig.ServerCheck;

@@ -1,4 +1,4 @@
-package io.raftkv.client.ctl;
+package io.raftkv.client.ctl.command;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ public final class KvutlCommand extends Subcommand implements Callable<Integer> 
      * @param name the words of the command's name
      * @param caller is blamed if {@code kvutl} is missing
      */
-    static int run(List<String> name, List<String> arguments, CommandLine caller) throws InterruptedException {
+    public static int run(List<String> name, List<String> arguments, CommandLine caller) throws InterruptedException {
         var path = System.getProperty(PATH);
         if (path == null || !Files.isExecutable(Path.of(path))) {
             throw new ParameterException(
