@@ -54,7 +54,7 @@ public final class Backups {
     public enum Existing {
         /** The restore is refused. */
         KEEP,
-        /** It is deleted in the same step. */
+        /** The existing keyspace is deleted in the same step. */
         REPLACE,
         /** The same if it has no majority; otherwise the restore is refused. */
         REPLACE_IF_WITHOUT_MAJORITY

@@ -29,7 +29,7 @@ public interface ClientEnvironment {
         CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task);
     }
 
-    /** For the pauses between attempts. */
+    /** The source of randomness for the pauses between attempts. */
     default RandomGenerator random() {
         return ThreadLocalRandom.current();
     }

@@ -21,13 +21,13 @@ public record KeyspaceList(List<Keyspace> keyspaces, List<Machine> machines) {
 
     /** How a keyspace is doing. The cluster notices a silent machine after a few seconds. */
     public enum Condition {
-        /** It has not had a leader yet. */
+        /** The keyspace has not had a leader yet. */
         STARTING,
-        /** It serves, and has all its replicas. */
+        /** The keyspace serves requests, and has all its replicas. */
         READY,
-        /** It serves, and a replica is joining or leaving. */
+        /** The keyspace serves requests, and a replica is joining or leaving. */
         MOVING,
-        /** It serves, but has fewer working replicas than it should. */
+        /** The keyspace serves requests, but has fewer working replicas than it should. */
         DEGRADED,
         /** Too few of its replicas work for it to serve. */
         NO_MAJORITY,

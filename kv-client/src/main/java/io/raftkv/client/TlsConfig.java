@@ -8,13 +8,13 @@ import java.util.Optional;
  * failed, so certificates can be renewed while the client is in use. A valid certificate stays in use if the new one has
  * expired.
  *
- * @param trustedCa the authorities that sign the servers' certificates; if empty, those that Java trusts
+ * @param trustedCa the CAs that sign the servers' certificates; if empty, those that Java trusts
  * @param identity the client's certificate, for servers that require one
  * @param serverCheck whether the servers' certificates are checked
  */
 public record TlsConfig(Optional<Path> trustedCa, Optional<Identity> identity, ServerCheck serverCheck) {
 
-    /** Trusts the authorities that Java trusts, and has no certificate. */
+    /** Trusts the CAs that Java trusts, and has no certificate. */
     public static final TlsConfig DEFAULTS = new TlsConfig(Optional.empty(), Optional.empty(), ServerCheck.ON);
 
     /**
@@ -33,7 +33,7 @@ public record TlsConfig(Optional<Path> trustedCa, Optional<Identity> identity, S
         OFF
     }
 
-    /** Trusts servers whose certificates these authorities have signed. */
+    /** Trusts servers whose certificates these CAs have signed. */
     public static TlsConfig trusting(Path authorities) {
         return new TlsConfig(Optional.of(authorities), Optional.empty(), ServerCheck.ON);
     }

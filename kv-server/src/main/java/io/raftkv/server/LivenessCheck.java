@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 final class LivenessCheck {
 
-    /** Longer than any request waits for a leader. */
+    /** This timeout is longer than any request waits for a leader. */
     private static final long PATIENCE_NANOS = Duration.ofMinutes(3).toNanos();
 
     private final Supplier<CompletableFuture<?>> request;

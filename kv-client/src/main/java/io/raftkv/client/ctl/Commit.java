@@ -27,7 +27,7 @@ public final class Commit {
         return parse(properties.getProperty("commit", ""));
     }
 
-    /** Without git, the build leaves the text empty, or its placeholder. */
+    /** The commit id in the text, or {@code UNKNOWN}. A build without git leaves the text empty or keeps its placeholder. */
     static String parse(String text) {
         return text.matches("[0-9a-f]{7,64}(-dirty)?") ? text : UNKNOWN;
     }

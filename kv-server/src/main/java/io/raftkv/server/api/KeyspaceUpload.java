@@ -41,7 +41,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         /** Lets one restore run at a time. */
         Semaphore turn();
 
-        /** The name for a snapshot of this size; null if the disk has no room for it and its store. */
+        /** The name for a snapshot of this size; null if the disk has no free space for it and its store. */
         @Nullable
         Path fileFor(long bytes);
 

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells other servers who the members are, new servers which member they are, and members whether their data is the
  * same. Runs on the peer port, which opens
- * before all parts of the server are ready. Until then it asks callers to try again, but already tells other founders
+ * before all parts of the server are ready. Until then it asks callers to try again, but already tells other initial members
  * that this server is forming the cluster.
  */
 public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryImplBase {
@@ -196,7 +196,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
             }
             return;
         }
-        // If this server has never stored anything, its answers are those of a founder.
+        // If this server has never stored anything, its answers are those of an initial member.
         boolean founding = open.status().get().lastLogIndex() == identity.firstLastIndex();
         Responses.send(
                 request.getConfirmed() ? confirmed(open) : own(open),

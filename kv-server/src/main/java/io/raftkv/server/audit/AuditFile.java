@@ -46,11 +46,14 @@ final class AuditFile implements AutoCloseable {
 
     /**
      * How much of the disk's reserve the lines of changes may take. The deletions that free a full disk are worth recording, but
-     * refused puts, which clients repeat without end, must leave room for them.
+     * refused puts, which clients repeat without end, must leave space for them.
      */
     private static final long USABLE_RESERVE_BYTES = 4 << 20;
 
-    /** The room, which is negative within the reserve, at which only a quarter of that is free. Nothing is written below it. */
+    /**
+     * Nothing is written below this much free space. Free space counts as negative within the reserve; at this value, only a
+     * quarter of the reserve is left.
+     */
     private static final long LEAST_ROOM_BYTES = -StorageOptions.DEFAULTS.reserveBytes() / 4 * 3;
 
     /** @param mayUseReserve whether its call may have changed something */
@@ -110,7 +113,7 @@ final class AuditFile implements AutoCloseable {
         }
     }
 
-    /** Queues a line, which has no line feed. A line of any length is accepted while there is room at all. */
+    /** Queues a line, which has no line feed. A line of any length is accepted while there is any capacity left. */
     void add(String line, boolean mayUseReserve) {
         if (waitingBytes.get() > MAX_WAITING_BYTES) {
             lose(1, "the disk is too slow");
@@ -169,7 +172,7 @@ final class AuditFile implements AutoCloseable {
         }
     }
 
-    /** Returns whether there is room for a line, and counts what it takes of the reserve. */
+    /** Returns whether there is capacity for a line, and counts what it takes of the reserve. */
     private boolean claim(Line line, long roomBytes) {
         int length = line.bytes().size();
         if (length <= roomBytes) {

@@ -33,7 +33,7 @@ public final class SlowRequests {
 
     private static final int MAX_TEXT_LENGTH = 300;
 
-    /** These wait for other clients or read the entire store, so their duration is not a sign of trouble. */
+    /** These methods wait for other clients or read the entire store, so their duration is not a sign of trouble. */
     private static final Set<String> LONG_BY_NATURE = Set.of("Lock", "Campaign", "Defragment", "Hash", "HashKV");
 
     /** The limit for applying is only for these. Others hash passwords, for example, which is slow on purpose. */

@@ -68,7 +68,7 @@ final class Summary {
 
     private static final Set<String> OF_RESPONSES = Set.of("deleted", "succeeded", "ID");
 
-    /** A request has room for a million empty operations, which would fill the heap as JSON. */
+    /** A request can hold a million empty operations, which would fill the heap as JSON. */
     private static final int MAX_OPERATIONS = 1_000;
 
     private final JsonObject request = new JsonObject();

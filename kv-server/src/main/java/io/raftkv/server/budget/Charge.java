@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** What one call holds of a {@link MemoryBudget}. Closing it returns everything. Thread-safe; nothing blocks. */
 public final class Charge implements AutoCloseable {
 
-    /** For {@link #acquire}: as long as the call lasts. */
+    /** A timeout for {@link #acquire} that waits as long as the call lasts. */
     public static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
     /** A call that needs no more costs less than its own objects, so it never waits for the other calls of its connection. */
@@ -189,7 +189,7 @@ public final class Charge implements AutoCloseable {
 
     /**
      * For a call that is about to be refused because too many are open: whether its connection has so few that it
-     * deserves an exception. Either way, connections that are stalled are closed to make room.
+     * deserves an exception. Either way, connections that are stalled are closed to free memory.
      */
     public boolean deservesReserve() {
         synchronized (budget) {

@@ -19,7 +19,7 @@ public final class MemoryAccount {
     /** A client makes progress each time it has read or sent this much. */
     static final long PROGRESS_BYTES = 64 << 10;
 
-    /** A client that neglects only some of its calls gets this many times the usual patience. */
+    /** A client that neglects only some of its calls gets this many times the usual timeout. */
     static final int PATIENCE_FOR_ONE_CALL = 10;
 
     private static final int LONGEST_NAME = 100;
@@ -97,7 +97,7 @@ public final class MemoryAccount {
         }
     }
 
-    /** The server is itself the reason why the client does not read, so its patience begins anew. Any thread may call it. */
+    /** The server is itself the reason why the client does not read, so its timeout restarts. Any thread may call it. */
     public void excuse() {
         progress(PROGRESS_BYTES);
     }

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>A byte is <em>granted</em> if the server could wait for it: a request that it lets a client send, or a response. It
  * is <em>queued</em> if it has arrived unasked: an open call, the first window of a request that is not granted yet,
  * or that of a paused response from another machine.
- * Queued bytes are limited to five eighths of the budget, so there is always room for the grants that end them.
- * They can overdraw a budget that is granted already; then stalled connections are closed without patience.
+ * Queued bytes are limited to five eighths of the budget, so there is always memory for the grants that end them.
+ * They can overdraw a budget that is granted already; then stalled connections are closed without waiting for their timeout.
  *
  * <p>The less is free, the less a connection may hold (the dynamic threshold of Choudhury and Hahne), so greedy clients
  * never get everything:
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Its last sixteenth is only for connections that hold next to nothing.
  * </ul>
  *
- * <p>A message of a forwarded call occupies one machine until the other has room for it. Two machines that forward to
+ * <p>A message of a forwarded call occupies one machine until the other has memory for it. Two machines that forward to
  * each other could so fill their budgets, and wait for ever. Such a message therefore gets a <em>loan</em> if it does
  * not fit: memory from another sixteenth, beyond the budget, which nothing else can take. A message that needs
  * more than this sixteenth gets none.
@@ -78,7 +78,7 @@ public final class MemoryBudget implements AutoCloseable {
 
     private final LongAdder evictions = new LongAdder();
 
-    /** Without the loans. */
+    /** The granted bytes, not counting loans. */
     private long granted;
 
     private long lent;
@@ -373,12 +373,12 @@ public final class MemoryBudget implements AutoCloseable {
         return victims;
     }
 
-    /** Not if a connection merely waits because it has its share already. */
+    /** Whether memory is short. A connection that waits only because it already has its share does not count. */
     private boolean isShort() {
         return hasRefused || granted > limit / 2 || waiting.stream().anyMatch(MemoryAccount::waitsForOthers);
     }
 
-    /** Bytes that could not be refused have exceeded the budget by far, so there is no time for patience. */
+    /** Bytes that could not be refused have exceeded the budget by far, so there is no time to wait for timeouts. */
     private boolean isOverdrawn() {
         return isOverdrawnBy(0);
     }

@@ -12,7 +12,10 @@ package io.raftkv.server.catalog;
  */
 public record Assignment(long server, long machine, Stage stage, String trouble, String whyLeaving, boolean byHand) {
 
-    /** The trouble of a founder that was deleted while its log was empty. So it has never helped to commit an entry. */
+    /**
+     * The problem reported for an initial member that was deleted while its log was empty. So it has never helped to commit an
+     * entry.
+     */
     public static final String NEVER_USED = "its group could not elect a first leader";
 
     /** The trouble of a replica that would start, but must not: only its leader can tell that its data is too old. */
@@ -20,11 +23,11 @@ public record Assignment(long server, long machine, Stage stage, String trouble,
 
     /** How far a replica has come. */
     public enum Stage {
-        /** It has never run. Only now may its machine create an empty directory for it. */
+        /** The replica has never run. Only now may its machine create an empty directory for it. */
         PLANNED,
-        /** Its directory was created, and it may have run. */
+        /** The replica's directory was created, and it may have run. */
         CREATED,
-        /** It has started, and has a vote. */
+        /** The replica has started, and has a vote. */
         VOTER
     }
 

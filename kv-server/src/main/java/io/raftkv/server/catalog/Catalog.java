@@ -111,8 +111,8 @@ public final class Catalog {
     }
 
     /**
-     * Whether a keyspace needs founders: it has none, or too many of them cannot start. A founder that is still planned
-     * has never run, and one that was {@linkplain Assignment#NEVER_USED never used} has stored nothing. So if the others
+     * Whether a keyspace needs initial members: it has none, or too many of them cannot start. An initial member that is still
+     * planned has never run, and one that was {@linkplain Assignment#NEVER_USED never used} has stored nothing. So if the others
      * are no majority, the group has never committed an entry, and it has no data to lose.
      */
     public boolean needsFounders(Keyspace keyspace) {

@@ -76,7 +76,7 @@ record CatalogRules(Catalog catalog) {
                 0);
     }
 
-    /** The founders are not planned, so no machine ever creates an empty replica in their place. */
+    /** The initial members are not planned, so no machine ever creates an empty replica in their place. */
     private Catalog restore(CatalogChange.Restore restore) {
         var rest = new CatalogRules(
                 restore.getReplaces() == 0
@@ -140,7 +140,7 @@ record CatalogRules(Catalog catalog) {
         return catalog.with(keyspace).withRate(keyspace.group(), rate);
     }
 
-    /** New founders are a new, empty group, so they replace only one that has never had a leader. */
+    /** New initial members are a new, empty group, so they replace only one that has never had a leader. */
     private Keyspace found(CatalogChange.Found found) {
         Keyspace old = keyspace(found.getGroup());
         require(catalog.needsFounders(old), FAILED_PRECONDITION, "keyspace " + old.name() + " is already placed");

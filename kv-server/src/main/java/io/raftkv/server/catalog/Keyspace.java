@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param preferred the replica that should take over the leadership; 0 if there is none, or once it has done so
  * @param copiesAuth whether it begins with the users and roles of the first keyspace
  * @param origin for a keyspace that was restored into a running cluster, the id of the store that the machine of its
- *     founder has prepared for it; otherwise 0
+ *     initial member has prepared for it; otherwise 0
  */
 public record Keyspace(
         long group,
@@ -81,7 +81,7 @@ public record Keyspace(
         return replicas.stream().filter(each -> !each.isLeaving()).toList();
     }
 
-    /** Whether a replica counts for the majority. A founder does so even before it has started. */
+    /** Whether a replica counts for the majority. An initial member does so even before it has started. */
     public boolean votes(Assignment replica) {
         return replica.stage() == Assignment.Stage.VOTER || founders.containsKey(replica.server());
     }

@@ -4,7 +4,7 @@ package io.raftkv.server.catalog;
  * A member of the first keyspace, as a place for replicas.
  *
  * @param id its member id
- * @param hasReported whether it has told its failure domain and its room. Until then it gets no replica
+ * @param hasReported whether it has reported its failure domain and its free space. Until then it gets no replica
  * @param failureDomain the name of the machines that may fail together with it; empty if it fails alone
  * @param roomBytes its free disk space, roughly
  * @param health whether the leader of the first keyspace hears from it
@@ -22,11 +22,11 @@ public record Machine(
 
     /** Whether the leader of the first keyspace hears from a machine. */
     public enum Health {
-        /** It answers. */
+        /** The machine answers. */
         UP,
-        /** It has not answered for some seconds, and gets no new replicas. */
+        /** The machine has not answered for some seconds, and gets no new replicas. */
         SILENT,
-        /** It has not answered for so long that its replicas are replaced. */
+        /** The machine has not answered for so long that its replicas are replaced. */
         GONE
     }
 

@@ -43,7 +43,7 @@ public sealed interface ClientSecurity {
     /**
      * Requires a certificate from clients.
      *
-     * @param trustedCa PEM file with the certificates of the authorities that sign the clients' certificates
+     * @param trustedCa PEM file with the certificates of the CAs that sign the clients' certificates
      * @param revoked file with revoked certificates, if there is one
      * @param hostnames if not empty, a client's certificate must be valid for one of these names or addresses
      */

@@ -142,7 +142,7 @@ public final class ConfigFile {
         }
     }
 
-    /** These characters look like YAML's own but would become part of a name or value. */
+    /** Refuses characters that look like YAML syntax but would become part of a name or value. */
     private void refuseLookalikes(String text) {
         int number = 0;
         for (var line : text.lines().toList()) {

@@ -25,10 +25,10 @@ sealed interface Directory {
      */
     record KeyspaceReplica(String keyspace, String damage, boolean hasAlarm) {}
 
-    /** It does not exist, or contains no data of a member. */
+    /** The directory does not exist, or contains no data of a member. */
     record Empty(Path path) implements Directory {}
 
-    /** It could not be examined, which says nothing about its data. */
+    /** The directory could not be examined, which says nothing about its data. */
     record Unreadable(Path path, String reason) implements Directory {}
 
     /**

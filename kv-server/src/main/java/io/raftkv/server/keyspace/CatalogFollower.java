@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this machine's replicas agree with the catalog, and reports the machine's room. A change of the catalog
+ * Makes this machine's replicas agree with the catalog, and reports the machine's free space. A change of the catalog
  * wakes it. A node tells nobody when it is elected or a learner has caught up, so it also looks at the status of its
  * replicas, which wakes none of them: every five seconds while they are all settled, and otherwise at least every second.
  *
@@ -36,7 +36,7 @@ final class CatalogFollower implements LoopBody {
     private static final long QUICK_LOOK_NANOS = Duration.ofMillis(10).toNanos();
     private static final long MEASURE_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** The room is reported again when it has changed by this share. */
+    /** The free space is reported again when it has changed by this fraction. */
     private static final double NOTABLE = 0.1;
 
     private final FirstKeyspace first;

@@ -74,7 +74,7 @@ public final class KeyspaceAdmin {
         this.caller = caller;
     }
 
-    /** The same for the requests of a client. */
+    /** A view of this object that makes requests as a client. */
     public KeyspaceAdmin as(Caller client) {
         return new KeyspaceAdmin(first, survey, level, client);
     }
@@ -293,7 +293,7 @@ public final class KeyspaceAdmin {
     }
 
     /**
-     * Adds a keyspace whose only founder is on this machine.
+     * Adds a keyspace whose only initial member is on this machine.
      *
      * @param origin the id of the store that has its data; 0 to only check the request
      */

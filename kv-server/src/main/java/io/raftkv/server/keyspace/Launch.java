@@ -22,7 +22,7 @@ public record Launch(Keyspace keyspace, Replica replica) {
     /** Longer than any election timeout. */
     private static final Duration AT_ONCE = Duration.ofHours(1);
 
-    /** The first configuration: the founders for a founder, and none for a replica that joins later. */
+    /** The first configuration: all initial members if this replica is one of them, and none if it joins later. */
     public Configuration configuration() {
         return keyspace.founders().containsKey(replica.server()) ? keyspace.firstConfiguration() : Configuration.NONE;
     }

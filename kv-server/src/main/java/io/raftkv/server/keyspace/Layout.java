@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A catalog together with the members of the first keyspace: what is where, and where more would fit. Immutable. */
 final class Layout {
 
-    /** A machine with at least this share of another one's room counts as having as much. */
+    /** A machine with at least this share of another one's free space counts as having as much. */
     private static final double ALIKE = 0.8;
 
     private final Catalog catalog;
@@ -120,7 +120,7 @@ final class Layout {
                 .toList();
     }
 
-    /** Of the machines with the most room, the one with the fewest replicas. */
+    /** Of the machines with the most free space, the one with the fewest replicas. */
     Optional<Machine> best(List<Machine> candidates) {
         return candidates.stream()
                 .max(Comparator.comparingLong(Machine::roomBytes))

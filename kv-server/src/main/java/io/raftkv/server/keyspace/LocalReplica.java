@@ -138,8 +138,8 @@ final class LocalReplica {
     }
 
     /**
-     * Lets a keyspace begin again if too many founders were lost before its first election. An empty log proves that this
-     * founder has not helped to commit anything, and its deletion that it never will.
+     * Lets a keyspace begin again if too many initial members were lost before its first election. An empty log proves that this
+     * initial member has not helped to commit anything, and its deletion that it never will.
      */
     void giveUpIfNeverUsed(Catalog catalog, Keyspace keyspace, long now) {
         RaftNode<?> running = node;
@@ -181,7 +181,7 @@ final class LocalReplica {
         return after.needsFounders(Objects.requireNonNull(after.keyspace(replica.group())));
     }
 
-    /** The first leader asks for votes as soon as it starts, so it waits until enough founders can answer. */
+    /** The first leader asks for votes as soon as it starts, so it waits until enough initial members can answer. */
     private void start(Launch launch, long now) {
         Keyspace keyspace = launch.keyspace();
         long listening = keyspace.replicas().stream()

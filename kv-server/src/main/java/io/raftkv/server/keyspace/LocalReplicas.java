@@ -28,7 +28,7 @@ public interface LocalReplicas {
     void create(Replica replica);
 
     /**
-     * Makes the store that was prepared for a restored keyspace that of its founder, durably and at most once.
+     * Assigns the store that was prepared for a restored keyspace to its initial member, durably and at most once.
      *
      * @return false if there is no store with the id {@link Keyspace#origin}
      */

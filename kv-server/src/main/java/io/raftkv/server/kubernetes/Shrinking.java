@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 record Shrinking(String statefulSet, Url domain, PeerClient peers, PrintWriter out) {
 
-    /** Enough to find a running member, however large the set is. */
+    /** How many servers are asked at most: enough to find a running member, however large the set is. */
     private static final int MAX_ASKED = 9;
 
     /** The result of an attempt. */

@@ -31,7 +31,7 @@ public final class StatefulSetCommand implements Runnable {
     /** How long other pods try without progress. Most of them are only being restarted. */
     private static final Duration SHORT_PATIENCE = Duration.ofSeconds(10);
 
-    /** On a busy machine, the first attempts can use up the patience. */
+    /** On a busy machine, the first attempts can use up the timeout. */
     private static final int MIN_ATTEMPTS = 5;
 
     private static final Duration PAUSE = Duration.ofMillis(500);

@@ -127,7 +127,7 @@ public final class ReplicatedStore {
 
     /**
      * The same store, whose serializable reads wait for {@code caughtUp}, which must not fail. After a crash, a store
-     * begins with an earlier state and repeats what is in the log, and clients should not see time go backwards.
+     * starts from an earlier state and replays the log, and clients should not see time go backwards.
      */
     public ReplicatedStore readableAfter(CompletableFuture<?> caughtUp) {
         return new ReplicatedStore(
@@ -135,21 +135,21 @@ public final class ReplicatedStore {
     }
 
     /**
-     * The same store for the requests of a client, which needs the rights for them. Without this, requests are made by the
-     * member itself, which needs none.
+     * A view of this store that makes requests as a client and checks that client's permissions. By default, requests are made by
+     * the member itself, which needs no permissions.
      */
     public ReplicatedStore as(Caller client) {
         return new ReplicatedStore(
                 node, store, checker, maxRequestBytes, readers, quota, window, ticket, client, caughtUp);
     }
 
-    /** Who makes the requests. */
+    /** The user on whose behalf this object makes requests. */
     public Caller caller() {
         return caller;
     }
 
     /**
-     * The same store for one write of a session. If the cluster has already executed this write, it answers it again
+     * A view of this store for one write of a session. If the cluster has already executed this write, it answers it again
      * without executing it.
      */
     public ReplicatedStore in(SessionTicket session) {
@@ -251,7 +251,10 @@ public final class ReplicatedStore {
                 : agreed;
     }
 
-    /** To clients, {@link KvError#NO_SPACE} means that a write has had no effect. */
+    /**
+     * Frees the disk space after a compaction. Replaces {@link KvError#NO_SPACE} by another error, because clients would conclude
+     * from it that the compaction had no effect.
+     */
     private CompletableFuture<Void> reclaimAfterCompaction() {
         return reclaim()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -346,8 +349,8 @@ public final class ReplicatedStore {
 
     /**
      * Whether a member has lacked committed entries for seconds, and has none to apply: its disk is full, it waits for a
-     * snapshot, or they arrive slowly. A member that is merely slow at applying them is not stalled. Neither is one without a
-     * leader, which should report that instead.
+     * snapshot, or the entries arrive slowly. A member that is merely slow at applying them is not stalled. Neither is one
+     * without a leader, which should report that instead.
      */
     public static boolean isStalled(RaftNode<?> node) {
         if (node.entriesBehind() == 0) {
@@ -388,7 +391,7 @@ public final class ReplicatedStore {
         }
     }
 
-    /** Proposes a request that is executed only if the caller has the rights for it. */
+    /** Proposes a request that is executed only if the caller has the permissions for it. */
     public <T extends Message> CompletableFuture<T> proposeAsCaller(InternalRequest request, Class<T> responseType) {
         return propose(caller.sign(request), responseType);
     }
@@ -412,12 +415,15 @@ public final class ReplicatedStore {
             return quota.refuse();
         }
         var times = RequestTimes.ofProposal(node);
-        int weight = request.hasRenewLeases() ? 0 : command.length; // leases would expire while their renewal waits
+        int weight = request.hasRenewLeases() ? 0 : command.length; // renewals skip the window, or leases could expire
         return window.propose(weight, () -> node.propose(ByteBuffer.wrap(command), times))
                 .thenCompose(result -> answer(result, responseType, room));
     }
 
-    /** Without a leader, each window would wait for its own timeout. So one failure refuses all proposals that wait. */
+    /**
+     * The error for the proposals that wait for the window when an earlier proposal fails. They are all refused at once, because
+     * without a leader each full window of proposals would wait for its own timeout in turn.
+     */
     private static Throwable refusalBehind(Throwable failure) {
         var cause = RaftNode.causeOf(failure);
         boolean isAlsoTrueOfIt = cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;

@@ -24,7 +24,7 @@ public final class RequestTimes implements RequestObserver {
         QUEUE,
         /** Until a majority has agreed, without the time of {@link #DISK}. */
         CONSENSUS,
-        /** The part of a write's consensus during which this member's disk was forcing the log. */
+        /** The part of a write's consensus during which this member's disk was fsyncing the log. */
         DISK,
         /** Until the response is ready: applying entries, and reading the store. */
         APPLYING,
@@ -45,7 +45,7 @@ public final class RequestTimes implements RequestObserver {
     private final LongSupplier clock;
     private final long begin;
 
-    // In nanoseconds since the begin.
+    // When the request reached each stage, in nanoseconds since {@link #begin}.
     private long received = NOT_YET;
     private long submitted = NOT_YET;
     private long agreed = NOT_YET;
@@ -71,14 +71,17 @@ public final class RequestTimes implements RequestObserver {
 
     /**
      * The request has arrived, and this thread now passes it to its service. Until {@link #started}, the first proposal
-     * or linearizable read of this thread counts as that of this request.
+     * or linearizable read of this thread is attributed to this request.
      */
     public void starting() {
         received = elapsed();
         STARTING.set(this);
     }
 
-    /** The service has returned. Keeps the entry of the thread, which the next request would allocate again. */
+    /**
+     * The service has returned. Sets the thread-local to null instead of removing it, so that the next request need not allocate
+     * its entry again.
+     */
     public void started() {
         STARTING.set(null);
     }

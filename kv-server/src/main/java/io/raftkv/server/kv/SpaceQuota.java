@@ -74,7 +74,10 @@ public final class SpaceQuota {
         return max == 0 || needed == 0 || mayFit(estimate.addAndGet(needed), max) || measure() + needed < max;
     }
 
-    /** The estimate overflows if the quota is close to the largest number. */
+    /**
+     * Whether the estimate is below the quota. A negative estimate has overflowed, which happens if the quota is near
+     * {@link Long#MAX_VALUE}.
+     */
     private static boolean mayFit(long estimated, long max) {
         return estimated >= 0 && estimated < max;
     }
@@ -89,7 +92,7 @@ public final class SpaceQuota {
     private long measure() {
         long freed = compaction == null ? 0 : compaction.reclaimableBytes();
         long stored = size.getAsLong();
-        // Reclaiming rewrites the whole store, so it must gain much, unless nothing else helps.
+        // Reclaiming rewrites the whole store, so do it only if it frees much space, or if the quota is reached.
         boolean isWorthIt = stored >= bytes || (stored >= bytes / 4 * 3 && freed >= stored / 8);
         if (compaction != null && freed > 0 && isWorthIt && reclaiming.isDone()) {
             reclaiming = compaction.reclaim();

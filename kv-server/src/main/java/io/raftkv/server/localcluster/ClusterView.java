@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 /** Reads the status of each server from its metrics, which need no user even if the cluster requires one. */
 final class ClusterView implements AutoCloseable {
 
-    /** For questions that are repeated soon. */
+    /** The timeout for requests that are repeated soon. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** For a single question, from a JVM that has just started, perhaps on a busy machine. */
+    /** The timeout for a single request, from a JVM that has just started, perhaps on a busy machine. */
     private static final Duration LONG_PATIENCE = Duration.ofSeconds(10);
 
     private final List<LocalMember> members;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Supervisor implements AutoCloseable {
 
-    /** So that some seconds of puts are enough to see a snapshot. */
+    /** Low enough that a few seconds of puts cause a snapshot. */
     static final int SNAPSHOT_COUNT = 1000;
 
     static final int CATCHUP_ENTRIES = 100;

@@ -21,7 +21,7 @@ public record Waiters(WaitQueue line, LeaseRequests leases) {
      */
     private static final long DEFAULT_TTL = 60;
 
-    /** The same for a client, which needs the rights to read and write the keys of the line. */
+    /** A view of this object for a client, which needs the permissions to read and write the keys of the line. */
     public Waiters as(Caller client) {
         return new Waiters(new WaitQueue(line.store().as(client), line.watches()), leases);
     }

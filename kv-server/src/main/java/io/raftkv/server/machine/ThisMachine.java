@@ -90,7 +90,10 @@ public record ThisMachine(
                 .add(RaftNode.start(settings.node(), environment, stateMachine, resources.registry()));
     }
 
-    /** Without a majority, a member that has crashed cannot apply its log again, and serves only what its store has. */
+    /**
+     * Flushes the store every minute. Without a majority, a member that has crashed cannot apply its log again, and serves only
+     * what its store has.
+     */
     static void flushRegularly(Runnable flush, Lifecycle parts) {
         parts.repeatBlocking("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
             flush.run();

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * cluster's token and a name that fits, and this member must reach it at its peer URL. With TLS, that also proves that
  * the server has a certificate for this URL.
  *
- * <p>These checks prevent mistakes. They are no protection, because the peer port also accepts Raft's messages from
+ * <p>These checks prevent operator errors. They are no protection, because the peer port also accepts Raft's messages from
  * everybody who can connect to it.
  *
  * <p>Safe for use by any thread; nothing blocks. The futures fail like those of {@link MemberChanges}, or with a {@link

@@ -55,7 +55,7 @@ public final class Bootstrap {
     }
 
     /**
-     * Checks whether a new founder is in its own {@code --initial-cluster}, which needs neither ports nor other
+     * Checks whether a new initial member is in its own {@code --initial-cluster}, which needs neither ports nor other
      * members.
      *
      * @throws StartRefusedException if it is not
@@ -116,7 +116,7 @@ public final class Bootstrap {
     private @Nullable ClusterIdentity firstIdentity() {
         warnOfEtcdData();
         var start = config.cluster().start();
-        // If there is data but no file, this is a founder whose first start was interrupted.
+        // If there is data but no file, this is an initial member whose first start was interrupted.
         var state = config.cluster().startUnlessLost();
         boolean founds = state instanceof ClusterStart.Founding || (hasData() && !state.equals(ClusterStart.JOIN));
         if (founds && !(start instanceof ClusterStart.RebuildingIfLost && hasRunBefore())) {
@@ -146,10 +146,10 @@ public final class Bootstrap {
     }
 
     /**
-     * Asks the other founders whether this server may form the cluster with them. A server that is not a founder asks
-     * nobody, and neither does one that has taken part before. Must be called before the node creates its data.
+     * Asks the other initial members whether this server may form the cluster with them. A server that is not an initial member
+     * asks nobody, and neither does one that has taken part before. Must be called before the node creates its data.
      *
-     * @return the other founders if this server has not been {@link #started} yet, so that it must wait until it may
+     * @return the other initial members if this server has not been {@link #started} yet, so that it must wait until it may
      *     take part; otherwise null
      * @throws StartRefusedException if the server must not form this cluster
      * @throws MemberRemovedException if this member was removed from the cluster

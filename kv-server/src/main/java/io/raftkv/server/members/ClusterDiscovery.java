@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One search of a server without usable data for its place: as a founder, as a new member, or in the place of a member
+ * One search of a server without usable data for its place: as an initial member, as a new member, or in the place of a member
  * whose data is lost.
  *
  * <p>A cluster is formed only if <em>every</em> initial member answers that it has no data, and that no member of an existing
@@ -224,7 +224,7 @@ final class ClusterDiscovery {
         return founder(founders);
     }
 
-    /** The identity of this server if another founder was faster, and has counted this server in; otherwise null. */
+    /** The identity of this server if another initial member was faster, and has counted this server in; otherwise null. */
     private @Nullable ClusterIdentity foundedWithThisServer(List<MembersAnswer> answers) {
         boolean hasRun = answers.stream()
                 .flatMap(answer -> answer.getMembersList().stream())

@@ -12,18 +12,18 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The permanent identity of this server and of its cluster. The ids of a new cluster and its founders are hashes of the
- * settings of their first start (names, peer URLs, token). So all founders know all ids without asking each other, and
- * clusters with different settings never accept each other's messages. The ids of founders with {@code
+ * The permanent identity of this server and of its cluster. The ids of a new cluster and its initial members are hashes of the
+ * settings of their first start (names, peer URLs, token). So all initial members know all ids without asking each other, and
+ * clusters with different settings never accept each other's messages. The ids of initial members with {@code
  * --initial-cluster-state=auto} also depend on their disks, see {@link FounderCandidate}.
  *
  * @param clusterId 64-bit, never 0
  * @param memberId 64-bit, never 0
  * @param name this member's name
  * @param origin how it became a member
- * @param token for a founder, distinguishes clusters with the same members; empty for a newcomer
- * @param members for a founder all founders, for a newcomer the members at that time; including this one, ordered by
- *     their ids as unsigned numbers
+ * @param token for an initial member, distinguishes clusters with the same members; empty for a joining member
+ * @param members for an initial member all initial members, for a joining member the members at that time; including this one,
+ *     ordered by their ids as unsigned numbers
  */
 public record ClusterIdentity(
         long clusterId, long memberId, String name, Origin origin, String token, List<ClusterMember> members) {
@@ -47,7 +47,7 @@ public record ClusterIdentity(
     }
 
     /**
-     * The identity of a founder with this configuration. It does not depend on the order of {@code --initial-cluster}.
+     * The identity of an initial member with this configuration. It does not depend on the order of {@code --initial-cluster}.
      */
     public static ClusterIdentity founding(ServerConfig config) {
         var token = config.cluster().token();
@@ -55,9 +55,9 @@ public record ClusterIdentity(
     }
 
     /**
-     * The identity of a founder whose data comes from a backup. Founders with different data get different cluster ids,
-     * so they never form a cluster. Their member ids differ, too, so a forgotten flag names none of them. A single founder
-     * has nobody to agree with, and gets random ids.
+     * The identity of an initial member whose data comes from a backup. Initial members with different data get different cluster
+     * ids, so they never form a cluster. Their member ids differ, too, so a forgotten flag names none of them. A single initial
+     * member has nobody to agree with, and gets random ids.
      *
      * @param data identifies the restored data
      */
@@ -73,7 +73,7 @@ public record ClusterIdentity(
         return founding(origin, founder(own, token + data), members, token, data);
     }
 
-    /** The identity of one of these founders, whose ids are already known. */
+    /** The identity of one of these initial members, whose ids are already known. */
     static ClusterIdentity founding(
             Origin origin, ClusterMember own, List<ClusterMember> founders, String token, String data) {
         var members = founders.stream()
@@ -97,7 +97,7 @@ public record ClusterIdentity(
     }
 
     /**
-     * The first configuration in this server's log. It is empty for a newcomer, which learns the members from the log.
+     * The first configuration in this server's log. It is empty for a joining member, which learns the members from the log.
      */
     public Configuration firstConfiguration() {
         return switch (origin) {

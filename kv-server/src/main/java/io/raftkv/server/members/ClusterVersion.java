@@ -38,7 +38,7 @@ public final class ClusterVersion {
     /** Every kind of request is checked when it is applied, and a keyspace can copy the users of the first one. */
     public static final int ALL_CHECKED = 7;
 
-    /** A keyspace can be restored or founded again, and a machine can be drained although no other takes its replicas. */
+    /** A keyspace can be restored or bootstrapped again, and a machine can be drained although no other takes its replicas. */
     public static final int RECOVERY = 8;
 
     /** The level of this release. */

@@ -17,10 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers on the peer port while this server is looking for its place. The answer shows the other founders that this
+ * Answers on the peer port while this server is looking for its place. The answer shows the other initial members that this
  * server has no data, and shows a running cluster that the peer URL leads to this server.
  *
- * <p>The id of a candidate depends on the random number in its {@link ClaimFile}. So a founder that has lost its disk
+ * <p>The id of a candidate depends on the random number in its {@link ClaimFile}. So an initial member that has lost its disk
  * never gets its former id, and two clusters that were formed with the same flags have different ids.
  */
 final class FounderCandidate extends PeerDiscoveryGrpc.PeerDiscoveryImplBase implements AutoCloseable {

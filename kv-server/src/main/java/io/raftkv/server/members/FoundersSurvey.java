@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other founders whether they object to this one: because they belong to another cluster, or because this
+ * Asks the other initial members whether they reject this server: because they belong to another cluster, or because this
  * member was removed or has lost its data. The node itself waits until it may vote, see {@link RaftNode#participation};
  * this survey tells the operator why it never will.
  *
- * @param others all founders except this one
+ * @param others all initial members except this one
  */
 public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
 
@@ -53,7 +53,7 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
     /**
      * Asks once.
      *
-     * @return how many founders have answered
+     * @return how many initial members have answered
      */
     int refuseIfAnyoneObjects() {
         var answers = peers.survey(others);
@@ -69,9 +69,9 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
     }
 
     /**
-     * Blocks until this server takes part in the cluster, and a majority of the founders, including itself, has not
-     * objected. Members of an earlier release let every server take part, and only their answers show that this one has
-     * lost its data.
+     * Blocks until this server takes part in the cluster, and a majority of the initial members, including itself, has not
+     * rejected it. Members of an earlier release let every server take part, and only their answers show that this one has lost
+     * its data.
      *
      * @param waiting receives the reason again and again, unless the wait is short
      * @throws StartRefusedException if it must not take part

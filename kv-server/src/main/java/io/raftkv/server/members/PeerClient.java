@@ -191,22 +191,22 @@ public final class PeerClient {
         return new PeerProbe(connect(url));
     }
 
-    /** Asks a server for the list of members, and waits as long as for the answer to a newcomer. */
+    /** Asks a server for the list of members, and waits as long as for the answer to a joining member. */
     MembersAnswer members(Url url) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getMembersMethod(), MembersRequest.getDefaultInstance(), NEWCOMER_PATIENCE);
     }
 
-    /** Asks a server which member the newcomer is. */
+    /** Asks a server which member the joining member is. */
     NewcomerAnswer join(Url url, NewcomerRequest newcomer) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getJoinMethod(), newcomer, NEWCOMER_PATIENCE);
     }
 
-    /** Asks a server to replace the member at the newcomer's peer URL with the newcomer. */
+    /** Asks a server to replace the member at the joining member's peer URL with the joining member. */
     NewcomerAnswer replace(Url url, NewcomerRequest newcomer) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getReplaceMethod(), newcomer, NEWCOMER_PATIENCE);
     }
 
-    /** Asks a server to find, add or replace the member at the newcomer's peer URL. */
+    /** Asks a server to find, add or replace the member at the joining member's peer URL. */
     NewcomerAnswer admit(Url url, NewcomerRequest newcomer) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getAdmitMethod(), newcomer, NEWCOMER_PATIENCE);
     }

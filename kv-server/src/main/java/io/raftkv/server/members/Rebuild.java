@@ -161,7 +161,7 @@ final class Rebuild {
         };
     }
 
-    /** Those of the other keyspaces, which may be intact. */
+    /** The replicas of the other keyspaces, which may be intact. */
     private List<Replica> replicas() {
         var directory = config.dataDir().resolve("keyspaces/raft");
         try {

@@ -62,7 +62,10 @@ public final class RemovalWatch {
         return !removal.isDone();
     }
 
-    /** Not sufficient by itself: while a new member is catching up, it sees configurations from before it was added. */
+    /**
+     * Whether the committed configuration lacks this member. That alone does not prove a removal: while a new member is catching
+     * up, it sees configurations from before it was added.
+     */
     private boolean isLeftOut(RaftStatus status) {
         return status.configurationIsCommitted()
                 && !status.configuration().equals(Configuration.NONE)

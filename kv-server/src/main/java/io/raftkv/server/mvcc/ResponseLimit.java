@@ -10,7 +10,7 @@ public interface ResponseLimit {
     /** Reserves memory for the next part. Returns false if there is not enough, and the response must be abandoned. */
     boolean take(long bytes);
 
-    /** The same for the response to a write that was executed, which cannot be built again later. */
+    /** Like {@link #take}, for the response to a write that was executed, which cannot be built again later. */
     default boolean takeAfterWrite(long bytes) {
         return take(bytes);
     }

@@ -94,7 +94,7 @@ public final class RevisionWriter implements TxnRunner.Source {
         return known;
     }
 
-    /** Uses no counts of earlier pages, because this revision is still changing. */
+    /** Reads a range. Does not use the key counts cached for earlier pages, because this revision is still changing. */
     @Override
     public RangeResponse.Builder range(RangeRequest request, ResponseSize growing) throws KvException {
         var counter = new KeyCounter(transaction, keys.get(), compactedRevision, new PageCounts());

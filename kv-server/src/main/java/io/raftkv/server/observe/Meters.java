@@ -42,7 +42,10 @@ public final class Meters implements AutoCloseable {
                 .register(registry);
     }
 
-    /** These meters record nothing between scrapes, so a start need not pay for them. */
+    /**
+     * Registers the meters of the JVM and the process. They record nothing between scrapes, so they need not slow down the
+     * server's start.
+     */
     private synchronized void registerProcessMeters() {
         if (hasProcessMeters) {
             return;

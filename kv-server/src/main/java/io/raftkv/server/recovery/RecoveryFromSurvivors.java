@@ -44,7 +44,7 @@ final class RecoveryFromSurvivors {
     private final Consumer<String> progress;
     private long progressAt = System.nanoTime();
 
-    /** That of the first keyspace, once it is recovered. */
+    /** The catalog in the first keyspace, once that keyspace is recovered. */
     private Catalog catalog = Catalog.EMPTY;
 
     /** The best log of the first keyspace ends there, and has these members. Null and empty without a log. */

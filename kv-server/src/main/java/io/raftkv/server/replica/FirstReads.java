@@ -20,7 +20,7 @@ final class FirstReads {
 
     /**
      * Like {@link #afterCatchingUp}, but gives up sooner if the node then knows no leader, because this replica has shown no
-     * newer state. Without any wait, a founder that starts late would report that the cluster's keys do not exist.
+     * newer state. Without any wait, an initial member that starts late would report that the cluster's keys do not exist.
      */
     static CompletableFuture<?> atFirstStart(
             RaftNode<?> node, Duration electionTimeout, Function<Duration, CompletableFuture<Void>> timer) {

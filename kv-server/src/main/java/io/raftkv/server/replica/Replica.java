@@ -172,7 +172,7 @@ public final class Replica {
         return copy;
     }
 
-    /** For a request that is harmless to repeat. Ends when the node has stopped, not when the lifecycle is closed. */
+    /** Retries an idempotent request until it succeeds. Ends when the node has stopped, not when the lifecycle is closed. */
     private void repeatUntilDone(String what, Supplier<CompletableFuture<?>> request) {
         var unused = CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)

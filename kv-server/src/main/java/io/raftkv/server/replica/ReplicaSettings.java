@@ -39,7 +39,10 @@ public record ReplicaSettings(
         Upkeep upkeep,
         AuthSettings auth) {
 
-    /** Room for requests of the member itself, such as those that end leases, when clients use up their limit and its reserve of a sixteenth. */
+    /**
+     * Space for requests of the member itself, such as those that end leases, when clients use up their limit and its reserve of
+     * a sixteenth.
+     */
     private static final int OWN_REQUESTS = 2_000;
 
     /** The cache is always full. Older entries are rarely needed, and then come from the operating system's cache. */

@@ -125,7 +125,7 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
         return true;
     }
 
-    /** Requires the rights for a request in the log. */
+    /** Requires the permissions for a request in the log. */
     public void require(InternalRequest request) throws KvException {
         if (isUnlimited()) {
             return;
@@ -161,7 +161,7 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
         }
     }
 
-    /** Requires the rights for a range. */
+    /** Requires the permissions for a range. */
     public void require(RangeRequest request) throws KvException {
         requireRead(new Interval(request.getKey(), request.getRangeEnd()));
     }
@@ -187,7 +187,7 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
     }
 
     /**
-     * Requires the rights for both branches. Otherwise, the choice of the branch would reveal the result of a compare.
+     * Requires the permissions for both branches. Otherwise, the choice of the branch would reveal the result of a compare.
      */
     public void require(TxnRequest request) throws KvException {
         requireUser();

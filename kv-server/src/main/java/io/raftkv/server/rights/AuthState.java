@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * All users and roles at one time, and whether clients need a user. Immutable and thread-safe. {@link AuthChanges} creates
  * the next state, {@link Access} decides by it.
  *
- * <p>The rights of a user are derived from the roles when they are first needed. They belong to this state alone, so they
+ * <p>The permissions of a user are derived from the roles when they are first needed. They belong to this state alone, so they
  * cannot outlive it.
  */
 public final class AuthState {

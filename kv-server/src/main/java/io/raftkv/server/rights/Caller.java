@@ -16,7 +16,7 @@ public record Caller(String user, long revision, Kind kind) {
         CLIENT,
         /** A client whose token is invalid. Its requests are refused with that reason. */
         CLIENT_WITH_INVALID_TOKEN,
-        /** A member of the cluster, which needs no rights. */
+        /** A member of the cluster, which needs no permissions. */
         MEMBER
     }
 

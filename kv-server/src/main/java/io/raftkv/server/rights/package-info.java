@@ -1,5 +1,5 @@
 /**
- * Users, roles, and the checks of their rights.
+ * Users, roles, and the checks of their permissions.
  *
  * <p>They are part of the replicated state, like keys: log entries change them, and snapshots contain them. An {@link
  * io.raftkv.server.rights.AuthState} is this state at one time. Every log entry carries its {@link

@@ -116,7 +116,7 @@ public final class KeyReads {
         T run(Access access, RangeReader reader, ResponseSize answer) throws KvException;
     }
 
-    /** Reads keys and rights from one view. Refuses a response that does not fit into {@code room}. */
+    /** Reads keys and permissions from one view. Refuses a response that does not fit into {@code room}. */
     private <T> T read(Caller caller, ResponseLimit room, Reading<T> reading) throws KvException {
         var answer = ResponseSize.in(room);
         try (var view = store.view();

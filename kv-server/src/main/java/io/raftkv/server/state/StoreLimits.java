@@ -10,7 +10,7 @@ package io.raftkv.server.state;
  */
 public record StoreLimits(int recordsPerStep, long recentVersionsBytes, long recentEventsBytes) {
 
-    /** Room for about 130,000 short keys and 80,000 small puts. */
+    /** Capacity for about 130,000 short keys and 80,000 small puts. */
     public static final StoreLimits DEFAULTS = new StoreLimits(1_000, 32 << 20, 16 << 20);
 
     /** Checks the number of records. */

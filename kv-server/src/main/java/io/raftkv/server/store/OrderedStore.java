@@ -52,7 +52,7 @@ public interface OrderedStore extends AutoCloseable {
      * @param id the random id of the snapshot
      * @param lastIncludedIndex returns the index of the last log entry in a state. It is called with the state in the
      *     snapshot, not with the current one, so that index and data match (known bug applied-index-apart)
-     * @throws io.raftkv.raft.storage.StorageException.NoSpace if the disk has no room for it; the store remains usable
+     * @throws io.raftkv.raft.storage.StorageException.NoSpace if the disk has no free space for it; the store remains usable
      */
     Snapshot snapshot(long id, ToLongFunction<ReadView> lastIncludedIndex);
 
@@ -60,7 +60,7 @@ public interface OrderedStore extends AutoCloseable {
      * Starts to receive a snapshot of another store, without changing the current data, or continues with one that has
      * an equal manifest. A partly received snapshot with another manifest is deleted.
      *
-     * @throws io.raftkv.raft.storage.StorageException.NoSpace if the disk has no room to install it; the store remains usable
+     * @throws io.raftkv.raft.storage.StorageException.NoSpace if the disk has no free space to install it; the store remains usable
      */
     SnapshotReceiver receive(SnapshotManifest manifest);
 
@@ -93,7 +93,7 @@ public interface OrderedStore extends AutoCloseable {
         }
     }
 
-    /** A new, empty store, which is deleted when it is closed; null if the disk has no room for so many bytes. */
+    /** A new, empty store, which is deleted when it is closed; null if the disk has no free space for so many bytes. */
     default @Nullable OrderedStore temporaryStore(long bytes) {
         return null;
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class TrainingLoad {
 
-    /** What every load has to bring about. */
+    /** The outcomes that every training load must produce. */
     private enum Outcome {
         PUT,
         KEY_FOUND,

@@ -77,7 +77,10 @@ public final class CertificateExpiry {
         }
     }
 
-    /** The one that expires first, but a short-lived certificate that is renewed in time must not hide its authority. */
+    /**
+     * The certificate that expires first, preferring those that need a warning. A short-lived certificate that is renewed in time
+     * must not hide the expiry of its CA.
+     */
     static X509Certificate mostUrgent(List<X509Certificate> chain, Instant now) {
         return Collections.min(
                 chain,

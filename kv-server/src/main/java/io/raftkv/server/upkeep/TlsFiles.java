@@ -27,7 +27,7 @@ record TlsFiles(
     private static final String CLIENT = "client";
     private static final String PEER = "peer";
 
-    /** Those of the ports that have files. */
+    /** The TLS files of each port that is configured with such files. */
     static List<TlsFiles> of(ServerConfig config) {
         var all = new ArrayList<TlsFiles>();
         switch (config.clientSecurity()) {
@@ -67,14 +67,14 @@ record TlsFiles(
     }
 
     /**
-     * The certificate, followed by those of its authorities that these files have, up to the first that is trusted.
+     * The certificate, followed by those of its CAs that these files have, up to the first that is trusted.
      *
      * @throws IllegalArgumentException if the certificate or its key cannot be used
      */
     List<X509Certificate> chain() {
         var identity = Identity.read(file, privateKey);
         var trusted = trustedIfReadable();
-        // An authority that was renewed with the same key may be there twice.
+        // A CA that was renewed with the same key may be there twice.
         var known = Stream.concat(trusted.stream(), identity.chain().stream())
                 .sorted(Comparator.comparing(X509Certificate::getNotAfter).reversed())
                 .toList();
@@ -107,7 +107,7 @@ record TlsFiles(
             var identity = Identity.read(file, privateKey);
             var trusted = authorities.map(PemFile::certificates).orElse(List.of());
             revoked.ifPresent(PemFile::revocationLists);
-            // Clients may have another authority than the server, but members usually share theirs.
+            // Clients may have a different CA than the server, but members usually share theirs.
             return port.equals(PEER) && !isSignedByOneOf(trusted, identity)
                     ? file.path() + " (" + file.setting() + ") is not signed by an authority of --peer-trusted-ca-file"
                     : "";

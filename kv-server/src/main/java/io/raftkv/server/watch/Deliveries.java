@@ -245,7 +245,7 @@ final class Deliveries {
     private void serve(Selection selection, List<PastEvent> events, WatchGroups groups) {
         var byNextEvent = new TreeMap<Integer, List<OpenWatch>>();
         for (OpenWatch watch : groups.with(selection)) {
-            // The rights are at least as new as the events, which were read before.
+            // The permissions are at least as new as the events, which were read before.
             if (open.cancelIfForbidden(watch)) {
                 groups.remove(watch);
             } else {

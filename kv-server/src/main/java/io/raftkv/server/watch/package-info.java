@@ -2,7 +2,7 @@
  * Watches: a client receives every change of its watched keys exactly once and in order.
  *
  * <p>{@link io.raftkv.server.watch.Watches} is the loop that serves them all: {@code OpenWatches} creates and cancels
- * watches, within the limits and the rights of their clients, and {@code Deliveries} sends the events.
+ * watches, within the limits and the permissions of their clients, and {@code Deliveries} sends the events.
  *
  * <p>Each watch has a position: the next revision to serve. All watches that are up to date share one position, and each
  * event finds its watches by its key. A watch is behind if it starts at an old revision or if its client reads slowly.

@@ -97,7 +97,7 @@ public record Configuration(
         return new Configuration(voters, List.of(), learners, joining, remaining);
     }
 
-    /** The same, but a server that is joining stays a learner. */
+    /** This configuration, with the joining {@code server} turned into a learner. */
     Configuration withLearner(long server) {
         return new Configuration(
                 voters,

@@ -60,7 +60,7 @@ final class Leader implements Role {
         return self;
     }
 
-    /** True: {@link CheckQuorum} decides when it steps down, not a server that cannot hear it. */
+    /** True: {@link CheckQuorum} decides when the leader steps down, not a server that cannot hear the leader. */
     @Override
     public boolean trustsLeader(long now) {
         return true;

@@ -32,7 +32,7 @@ final class Lease {
 
     private record Sent(long round, long time) {}
 
-    /** How long it lasts, in nanoseconds; 0 when reads rely on no lease. */
+    /** How long the lease lasts, in nanoseconds; 0 when reads rely on no lease. */
     private final long lengthNanos;
 
     /** Rounds that are not confirmed yet, and when each one started. */

@@ -13,7 +13,7 @@ final class OwnDisk {
 
     private final ArrayDeque<Batch> underWay = new ArrayDeque<>();
 
-    /** When it last acknowledged entries, in nanoseconds. */
+    /** When the disk last acknowledged entries, in nanoseconds. */
     private long lastAnswer = Long.MIN_VALUE;
 
     /** Index of the highest entry known to be durable here. */

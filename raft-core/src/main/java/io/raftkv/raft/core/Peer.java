@@ -10,7 +10,7 @@ final class Peer {
 
     private final long id;
 
-    /** How it is replicated to; holds {@code nextIndex}. */
+    /** The state of the replication to this peer; holds {@code nextIndex}. */
     private Replication replication;
 
     /** Index of highest log entry known to be replicated, durably, on that server (P Figure 2). */
@@ -233,7 +233,7 @@ final class Peer {
         return hasAnswered && !isSilent(raft);
     }
 
-    /** Whether it has had an election timeout to answer, and has not. */
+    /** Whether the peer has not answered for a whole election timeout. */
     boolean isSilent(Raft raft) {
         return raft.now() - lastContact >= raft.electionTimeoutNanos();
     }

@@ -83,7 +83,7 @@ final class ClientPings {
         }
     }
 
-    /** So many bytes of data have arrived. */
+    /** Called when this many bytes of data have arrived. */
     void onReceived(int dataBytes) {
         bytesSinceSign += dataBytes;
         if (bytesSinceSign >= BYTES_PER_SIGN_OF_LIFE

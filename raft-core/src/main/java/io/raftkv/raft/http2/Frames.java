@@ -47,7 +47,7 @@ final class Frames {
         }
     }
 
-    /** What a client sends before its first frame. */
+    /** Writes the HTTP/2 connection preface, which a client sends before its first frame. */
     void preface() {
         var preface = Http2CodecUtil.connectionPrefaceBuf();
         room(preface.readableBytes()).writeBytes(preface);

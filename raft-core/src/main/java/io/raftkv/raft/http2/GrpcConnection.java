@@ -90,7 +90,7 @@ abstract class GrpcConnection extends ByteToMessageDecoder {
     /** The peer will process no stream after {@code lastStream}. */
     abstract void onGoAway(int lastStream, Status reason);
 
-    /** A stream was reset, by the peer or for its mistake. */
+    /** A stream was reset, either by the peer or because of an error that the peer made. */
     abstract void onReset(int stream) throws Http2Exception;
 
     /** The connection is closed, and so are its streams. */

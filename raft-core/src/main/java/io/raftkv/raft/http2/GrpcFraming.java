@@ -20,7 +20,7 @@ final class GrpcFraming {
 
     private static final int PREFIX = 1 + Integer.BYTES;
 
-    /** Larger messages wait outside the heap, where the objects that they were made from still take room. */
+    /** Larger messages wait outside the heap, where the objects that they were made from still occupy memory. */
     private static final int MAX_BYTES_ON_HEAP = 32 << 10;
 
     private GrpcFraming() {}

@@ -155,7 +155,7 @@ final class ServedCall<Q, A> extends Stream {
         }
     }
 
-    /** A call that is closed keeps nothing, because its status may wait long for a client that does not read. */
+    /** Drops data that arrives after the call was closed, because sending the status may take long if the client does not read. */
     @Override
     void onData(ByteBuf payload) throws Http2Exception {
         tracer.inboundWireSize(payload.readableBytes());
@@ -271,7 +271,9 @@ final class ServedCall<Q, A> extends Stream {
             }
         }
 
-        /** A single response leaves together with its status. */
+        /**
+         * Queues a part of the response. Only streams are flushed at once: a single response is flushed together with its status.
+         */
         private void sendSoon(Part part) {
             send(part);
             if (!method.getType().serverSendsOneMessage()) {
@@ -334,7 +336,7 @@ final class ServedCall<Q, A> extends Stream {
                     .setType(MethodDescriptor.MethodType.UNKNOWN)
                     .build();
             return ServerMethodDefinition.create(method, (call, headers) -> {
-                // From this, a client can tell whether its compression was the reason, and choose another one.
+                // From this trailer, a client can tell whether its compression was the reason, and choose another one.
                 var trailers = new Metadata();
                 trailers.put(ACCEPTED_ENCODINGS, "identity,gzip");
                 call.close(Status.UNIMPLEMENTED.withDescription(reason), trailers);

@@ -207,7 +207,7 @@ final class ServerConnection extends GrpcConnection implements ServerStreams {
     @Override
     void onReset(int stream) throws Http2Exception {
         if (stream % 2 == 1) {
-            lastStream = Math.max(lastStream, stream); // its headers may have been the mistake
+            lastStream = Math.max(lastStream, stream); // the stream's headers may have caused the error
         }
         long now = now();
         if (resets == 0 || now - resetsSince > RESET_PERIOD_NANOS) {

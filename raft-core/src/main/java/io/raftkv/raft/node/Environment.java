@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 public interface Environment extends Scheduler {
 
     /**
-     * How much sooner than usual the first election of this node may begin. That shortens the start of a cluster whose
-     * servers start together, and disturbs no leader, because a pre-vote comes first. If reads rely on leases, it is
+     * How much sooner than usual the first election of this node may begin. A head start shortens the start of a cluster whose
+     * servers start together, and disturbs no leader, because a pre-vote comes first. If reads rely on leases, the head start is
      * ignored: a server that has just started must then protect a possible leader for a whole election timeout.
      */
     default Duration headStart() {
@@ -41,7 +41,10 @@ public interface Environment extends Scheduler {
         return StepObserver.NONE;
     }
 
-    /** What this node shares with the nodes of other groups in its process; null, the default, if it is alone. */
+    /**
+     * The host that this node shares with the nodes of other Raft groups in its process; null, the default, if it is the only
+     * node.
+     */
     default @Nullable Host host() {
         return null;
     }

@@ -5,15 +5,15 @@ import io.raftkv.raft.transport.Freight.Idle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process as one of its many nodes sees it: it fsyncs their entries together, and sends one heartbeat for all of
- * them. {@code RaftHost} implements it. Any thread may call any method, and none blocks.
+ * A node's interface to a process that runs the nodes of many Raft groups. The host fsyncs their entries together, and sends one
+ * heartbeat for all of them. {@code RaftHost} implements it. Any thread may call any method, and none blocks.
  */
 public interface Host {
 
     /**
      * The last heartbeat of a peer's host.
      *
-     * @param idle what it says about the peer; null if the peer has work to do, or is not running there
+     * @param idle the peer's idle state according to that heartbeat; null if the peer has work to do, or is not running there
      */
     record Heartbeat(@Nullable Idle idle) {}
 
@@ -30,7 +30,7 @@ public interface Host {
     /** The id of this node's group. */
     long group();
 
-    /** Must be called once, before the node starts. */
+    /** Registers the node's callbacks with the host. Must be called once, before the node starts. */
     void admit(Guest guest);
 
     /** Runs {@code whenDurable} when this batch and all earlier ones of this node survive a power loss. */
@@ -46,7 +46,7 @@ public interface Host {
         return now;
     }
 
-    /** Sets what the host's heartbeats say about this node; null while it has work to do. */
+    /** Sets the idle state that the host's heartbeats report for this node; null while the node has work to do. */
     void announce(@Nullable Idle idle);
 
     /** The last heartbeat of a peer's host; null if that host has been silent for most of an election timeout. */

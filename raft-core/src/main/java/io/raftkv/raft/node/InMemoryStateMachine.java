@@ -212,7 +212,7 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         synchronized (files) {
             var receiver = inbox.receive(manifest);
             try {
-                requireRoomFor(2 * manifest.totalBytes() - receiver.offset()); // installing copies it
+                requireRoomFor(2 * manifest.totalBytes() - receiver.offset()); // installing makes a copy
             } catch (StorageException e) {
                 receiver.close();
                 throw e;
@@ -274,8 +274,8 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         } catch (EOFException e) { // the content has passed its checksum
             throw new IOException("the state's load method reads more than its save method has written", e);
         }
-        // The headers of this library differ only in their last byte. A state that takes one for its own data stops too
-        // early.
+        // This library's headers differ only in their last byte. A state that reads such a header as its own data
+        // leaves bytes unread.
         if (in.available() > 0
                 && content.remaining() >= 2 * Long.BYTES
                 && content.getLong(Long.BYTES) >>> Byte.SIZE == MAGIC >>> Byte.SIZE) {
@@ -283,7 +283,10 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         }
     }
 
-    /** A state that has understood the header saves the same bytes again, even if it does not read all of them. */
+    /**
+     * Throws if the state has not understood the header in {@code content}. A state that has understood it saves the same header
+     * again, even if it does not read all of the content.
+     */
     private void requireKnownHeader(ByteBuffer content) throws IOException {
         int headerEnd = Math.min(content.remaining(), 3 * Long.BYTES + Integer.BYTES);
         int difference = save().mismatch(content);

@@ -27,12 +27,12 @@ public final class Json {
         this.commands = commands;
     }
 
-    /** A value on one line, with the line's end. */
+    /** Formats a value as one line of JSON, including the line feed. */
     public static String line(Object value) {
         return line(value, CommandText.PLAIN);
     }
 
-    /** A value on one line, with the line's end. {@code commands} says what the commands in it do. */
+    /** Formats a value as one line of JSON, including the line feed. {@code commands} says what the commands in it do. */
     static String line(Object value, CommandText commands) {
         var line = new Json(commands);
         line.write(value);

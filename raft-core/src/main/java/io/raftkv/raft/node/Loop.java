@@ -20,7 +20,7 @@ public interface Loop extends AutoCloseable {
 
     /**
      * Like {@link #takeTurn}, but the calling thread runs the body only after its current work, so that one turn serves
-     * all requests that it brings. This works for threads that accept tasks, such as Netty's event loops; for others it
+     * all requests that this thread delivers. This works for threads that accept tasks, such as Netty's event loops; for others it
      * is {@link #wake}.
      */
     default void takeTurnAfterwards() {

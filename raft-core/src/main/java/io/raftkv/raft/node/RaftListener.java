@@ -3,11 +3,11 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.node.status.LeaderJob;
 
 /**
- * Is told what happens to a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
+ * Receives the events of a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
  * called one at a time and in the order of the events. They may block and may close the node, which delays only this
  * listener. With {@link SystemEnvironment#withSharedThreads}, they are called on virtual threads. Then a listener can
  * delay others if it computes for long, or, before JDK 24, blocks inside {@code synchronized}.
- * An exception is logged, and later events are still told.
+ * An exception is logged, and later events are still delivered.
  */
 public interface RaftListener {
     /** Work that only the leader does. */

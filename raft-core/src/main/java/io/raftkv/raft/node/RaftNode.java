@@ -95,7 +95,8 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Appends a command to the cluster's log and applies it, at most once. A follower forwards it to the leader, and waits
-     * if there is none. If a later leader's log shows that it was lost, it is sent again, possibly after younger ones.
+     * if there is none. If a later leader's log shows that it was lost, it is sent again, possibly after commands that were
+     * proposed later.
      *
      * @param command opaque, from its position to its limit. It is copied, so the caller may reuse the buffer at once
      * @return the result of this server's state machine, or a {@link RaftException}; after {@code OutcomeUnknown} the
@@ -186,7 +187,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Reads this server's log, including entries that are not committed and may still be replaced. It is meant for saving
-     * what a cluster without a majority holds.
+     * the data of a cluster that has lost its majority.
      *
      * @param fromIndex at least 1
      * @param maxBytes the size of the entries at most; the first one is always returned
@@ -228,7 +229,7 @@ public final class RaftNode<R> implements AutoCloseable {
         callbacks = executor;
     }
 
-    /** Tells a listener of the leader, the role, the term and the members, from now until the node is closed. */
+    /** Notifies a listener of changes of the leader, the role, the term and the members, from now until the node is closed. */
     public void addListener(RaftListener listener) {
         pipeline.addListener(listener);
     }
@@ -256,16 +257,16 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Why this server's disk has no room for writes, in words for its operator; empty while it has. Writes may also be
-     * refused because of the disks of other servers.
+     * Why this server's disk has too little free space for writes, as a message for the operator; empty while there is enough.
+     * Writes may also be refused because of the disks of other servers.
      */
     public String diskShortage() {
         return pipeline.diskShortage();
     }
 
     /**
-     * How many entries this server lacks of those that its leader has committed; 0 if it has lacked some for only a few
-     * seconds, as every server does under load.
+     * How many of the leader's committed entries this server has not applied yet. Returns 0 if the server has been behind for
+     * only a few seconds, as every server is under load.
      */
     public long entriesBehind() {
         return pipeline.entriesBehind();

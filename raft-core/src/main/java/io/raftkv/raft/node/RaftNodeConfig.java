@@ -197,7 +197,10 @@ public record RaftNodeConfig(
         return with(draft -> draft.addresses = newAddresses);
     }
 
-    /** This configuration with batches and snapshot chunks that fit into a message. A larger one would never arrive. */
+    /**
+     * This configuration with batches and snapshot chunks that fit into a message. A message above the transport's limit would
+     * never arrive.
+     */
     RaftNodeConfig fittedTo(Transport transport) {
         int most = transport.maxPayloadBytes();
         var windows = raft.windows();

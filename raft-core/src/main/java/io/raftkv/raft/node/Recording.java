@@ -131,7 +131,7 @@ public final class Recording {
         return fields;
     }
 
-    /** These servers take part from now on; none begins another run. */
+    /** These servers take part from now on; an empty list begins another run. */
     public void servers(List<Long> ids) {
         text.append(Json.line(Map.of("servers", ids)));
     }
@@ -146,7 +146,7 @@ public final class Recording {
         text.append(Json.line(Map.of("confirmed", claim)));
     }
 
-    /** The following events are shown as one, with this text, until this is called with an empty one. */
+    /** The explorer shows the following events as one event with this text, until this method is called with an empty text. */
     public void summarized(String summary) {
         text.append(Json.line(Map.of("summary", summary)));
     }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes a new cluster from the data that is left of one that has lost its majority for good.
+ * Makes a new cluster from the remaining data of a cluster that has permanently lost its majority.
  *
  * <p>A server does not store which entries are committed, and may not even have learned it. So recovery keeps all entries
  * of one log. The new cluster may thus have writes whose outcome was unknown to their clients, and it lacks the
@@ -95,7 +95,7 @@ public final class RecoverCluster {
         }
     }
 
-    /** A server with data draws no nonces at its first start, so it gets them here. */
+    /** Creates a new server's log and stores the bootstrap nonces, because a server that starts with data generates none itself. */
     private static void createLog(NewServer server, SnapshotMetadata start, Configuration configuration, long nonce) {
         RaftStorage.bootstrap(server.disk(), server.identity(), start);
         var nonces = new TreeMap<>(Map.of(Participants.INITIAL_VOTERS, nonce));
@@ -126,7 +126,7 @@ public final class RecoverCluster {
     /**
      * The survivor with the most up-to-date log (P 5.4.1), of those that have every entry which a survivor knows to be
      * committed. Without that condition, a later term could hide a committed entry, as in P Figure 8: the rule of
-     * elections is safe only for a majority. If logs differ in entries of which no survivor knows that, no rule can tell
+     * elections is safe only for a majority. If logs differ in entries that no survivor knows to be committed, no rule can tell
      * which were committed.
      *
      * @throws IllegalArgumentException if there is none

@@ -75,7 +75,7 @@ public interface StateMachine<R> {
      * Captures the state at some moment during this call, between two batches of commands.
      *
      * @return the state, which contains at least one command; the node closes it after it was sent
-     * @throws StorageException.NoSpace if the disk has no room for it; the node asks again later
+     * @throws StorageException.NoSpace if the disk has no free space for it; the node asks again later
      */
     Snapshot snapshot();
 
@@ -83,8 +83,8 @@ public interface StateMachine<R> {
      * Starts to receive a snapshot from another server, or resumes the transfer if the manifest is the same. An
      * unfinished or uninstalled snapshot with another manifest is deleted.
      *
-     * @throws StorageException.NoSpace if the disk has no room to install it; the leader offers it again later. The node
-     *     itself checks that there is room for its bytes
+     * @throws StorageException.NoSpace if the disk has no free space to install it; the leader offers it again later. The node
+     *     itself checks that there is free space for its bytes
      */
     SnapshotReceiver receive(SnapshotManifest manifest);
 

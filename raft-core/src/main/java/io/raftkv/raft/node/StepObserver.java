@@ -79,7 +79,7 @@ public interface StepObserver {
     /** Called after each step. */
     void stepped(Step step);
 
-    /** Called after each step, with the progress of the followers if the server leads. By default, ignores that. */
+    /** Called after each step, with the progress of the followers if the server leads. By default, ignores the progress. */
     default void stepped(Step step, List<PeerProgress> followers) {
         stepped(step);
     }

@@ -130,7 +130,7 @@ public final class Survivor implements AutoCloseable {
                 + ", so writes were acknowledged without it, and it may be far behind");
     }
 
-    /** Whose data this is. */
+    /** The ids of the server and the cluster that this data belongs to. */
     public Identity identity() {
         return identity;
     }

@@ -63,8 +63,8 @@ public final class SystemEnvironment implements Environment {
     }
 
     /**
-     * A follower draws a new election timeout for each message of its leader, so drawing must be cheap. Only the seed must
-     * be unique.
+     * A follower picks a new random election timeout for each message from its leader, so the generator must be cheap. Only the
+     * seed must be unique.
      */
     private static RandomGenerator newRandom() {
         var random = new SplittableRandom(new SecureRandom().nextLong());

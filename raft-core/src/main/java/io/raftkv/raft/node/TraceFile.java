@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the trace of a node to a file, in the format of a {@link JsonTrace}. When the file has its full size, it gets the
- * suffix {@code .1}, in place of the previous one, and the next file begins with the state that the node then has. A new
- * node does the same with the file of an earlier one.
+ * Writes the trace of a node to a file, in the format of a {@link JsonTrace}. When the file reaches its maximum size, it is
+ * renamed with the suffix {@code .1}, replacing any older file of that name. The next file begins with the state that the node
+ * then has. A new node rotates the file of an earlier node in the same way.
  *
  * <p>Times are those of the machine's monotonic clock, whatever clock the node uses, so the traces of all nodes on one
  * machine can be merged.
@@ -50,7 +50,7 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     /**
      * Begins a new file.
      *
-     * @param maxBytes the size at which another one begins; there are never more than two
+     * @param maxBytes the size at which the file is rotated; there are never more than two files
      * @throws IOException if the file cannot be written; the message names it
      */
     public static TraceFile open(Path file, long maxBytes) throws IOException {
@@ -60,7 +60,7 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     /**
      * Begins a new file.
      *
-     * @param maxBytes the size at which another one begins; there are never more than two
+     * @param maxBytes the size at which the file is rotated; there are never more than two files
      * @param commands says what each command does
      * @throws IOException if the file cannot be written; the message names it
      */

@@ -20,7 +20,7 @@ final class ClientBudget {
 
     private static final long BYTES_IN_ALL = 64 << 20;
 
-    /** So much is never refused to a connection, so that others cannot block its small messages. */
+    /** A connection is always granted this many bytes, so that other connections cannot block its small messages. */
     private static final long RESERVED_BYTES = 64 << 10;
 
     private final String warning;

@@ -53,7 +53,7 @@ public final class RaftClient implements AutoCloseable {
      * Prepares a client. It connects with its first request.
      *
      * @param addresses {@code host:port} of some members; one that runs is enough
-     * @param security as on the servers; with mutual TLS, the client needs a certificate from the same authority
+     * @param security as on the servers; with mutual TLS, the client needs a certificate from the same CA
      * @param timeout a request is not repeated later than this after the call
      * @throws IllegalArgumentException if an address is invalid, or a file of {@code security} cannot be used
      */

@@ -18,8 +18,8 @@ public interface SnapshotReceiver extends AutoCloseable {
      * Appends all bytes of {@code data} at {@link #offset}. The caller never writes more bytes than the manifest
      * announces.
      *
-     * @throws io.raftkv.raft.storage.StorageException.NoSpace if there is no longer room to install the snapshot; the node then
-     *     closes this receiver, and the leader offers the snapshot again later
+     * @throws io.raftkv.raft.storage.StorageException.NoSpace if there is no longer free space to install the snapshot; the node
+     *     then closes this receiver, and the leader offers the snapshot again later
      */
     void write(ByteBuffer data);
 

@@ -11,7 +11,7 @@ import java.util.List;
  * <p>A payload is copied next to its header, unless it is large and itself off-heap; then the gathered write reads it
  * where it is. (The JDK would copy a large payload on the heap anyway.) So a batch of small entries is one contiguous
  * run of bytes, whose checksums are fast to compute and which needs no list of addresses. The memory grows with the
- * batches, from 64 KiB to 4 MiB. Beyond that, a flush must make room first.
+ * batches, from 64 KiB to 4 MiB. Beyond that, a flush must empty the buffer first.
  */
 final class AppendBuffer {
     private static final int SMALLEST_CAPACITY_BYTES = 64 << 10;

@@ -4,8 +4,8 @@ import io.raftkv.common.Internal;
 import java.io.IOException;
 
 /**
- * Whether there is room for more log entries. The server asks before it accepts a request, because a disk that is
- * completely full fails during a write, which stops the server. The reserve leaves room for writes that cannot be
+ * Whether there is free space for more log entries. The server asks before it accepts a request, because a disk that is
+ * completely full fails during a write, which stops the server. The reserve keeps space free for writes that cannot be
  * refused: term and vote, truncations, snapshots, and whatever the operator needs to free space.
  *
  * <p>The file system is asked once a second, and more often only while the log grows fast or after a refusal. In

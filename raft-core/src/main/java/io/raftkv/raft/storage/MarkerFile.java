@@ -14,7 +14,7 @@ public enum MarkerFile {
             "is incomplete, because the restore, recovery or bootstrap that writes it is still running or was interrupted:"
                     + " wait for it, or empty the directory and repeat that step"),
 
-    /** Without it, a restarted duplicate would accept writes again until the next member connects. */
+    /** Without this marker, a restarted duplicate would accept writes again until the next member connects. */
     DUPLICATE(
             "is that of a lone server whose id also belongs to a member of another bootstrap or recovery, which had a leader."
                     + " If that cluster is obsolete, stop its servers, delete the file DUPLICATE here, and start again. Otherwise keep"

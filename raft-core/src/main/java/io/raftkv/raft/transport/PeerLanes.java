@@ -52,7 +52,7 @@ final class PeerLanes {
     /**
      * Adds addresses, which the next {@link #connect} uses, too.
      *
-     * @return whether any of them is new, and there is still room for it
+     * @return whether any of them is new, and there is still capacity for it
      */
     boolean addAddresses(List<InetSocketAddress> others) {
         var known = print(addresses);

@@ -20,7 +20,7 @@ public sealed interface PeerSecurity {
      *
      * @param certificate PEM file with this server's certificate and any intermediate certificates
      * @param privateKey PEM file with the certificate's key, without a password
-     * @param trustedCa PEM file with the certificates of the trusted authorities
+     * @param trustedCa PEM file with the certificates of the trusted CAs
      * @param clientAuth whether clients need a certificate
      * @param options the accepted versions and cipher suites
      */
@@ -42,7 +42,7 @@ public sealed interface PeerSecurity {
 
     /** Whether clients need a certificate. */
     enum ClientAuth {
-        /** Clients need a certificate from a trusted authority: mutual TLS. */
+        /** Clients need a certificate from a trusted CA: mutual TLS. */
         REQUIRED,
         /** Clients need no certificate. */
         NONE

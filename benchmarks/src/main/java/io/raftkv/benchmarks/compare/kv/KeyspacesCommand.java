@@ -42,7 +42,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
     /** In all, whether they are in one keyspace or spread over many. */
     private static final int KEYS = 1_000;
 
-    /** Requests per second at each replica of a keyspace that must leave room for its neighbors. */
+    /** Requests per second at each replica of a keyspace that must leave capacity for its neighbors. */
     private static final int RATE = 200;
 
     /** Clients begin all at once, which forms one large batch. So the start of each load does not count. */

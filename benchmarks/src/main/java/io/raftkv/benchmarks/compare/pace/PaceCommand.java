@@ -50,7 +50,7 @@ public final class PaceCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Otherwise the first servers would share the processors with this JVM's compilers. */
+    /** Warms up the load generator, so that the first servers measured do not share the cores with this JVM's JIT compilers. */
     private static void warmUpTheGenerator() throws IOException, InterruptedException {
         ComparedServers.prepare(ServerKind.RAFTKV);
         System.err.println("compare: warming up the load generator");

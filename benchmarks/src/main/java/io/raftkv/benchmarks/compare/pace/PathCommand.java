@@ -169,7 +169,10 @@ public final class PathCommand implements Callable<Integer> {
         return PER_SECOND * time.toSeconds();
     }
 
-    /** For each request; NaN if strace is missing or may not attach. It comes last, because it slows the server down. */
+    /**
+     * The server's system calls per request; NaN if strace is missing or may not attach. Measured last, because strace slows the
+     * server down.
+     */
     private static double systemCalls(long pid, Request request, Requests requests)
             throws IOException, InterruptedException {
         if (Surroundings.onPath("strace").isEmpty()) {

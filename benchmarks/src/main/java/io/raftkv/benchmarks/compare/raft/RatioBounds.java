@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * The minimum results of this library relative to SOFAJRaft in the same run, for detecting regressions. Unlike {@link
- * RaftPlan#targets}, which are goals, these bounds leave room for the variation between machines, so a violated bound
+ * RaftPlan#targets}, which are goals, these bounds allow for the variation between machines, so a violated bound
  * has a real cause.
  *
  * @param bounds at least one ratio to the peer

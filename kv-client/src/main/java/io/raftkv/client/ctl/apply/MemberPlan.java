@@ -134,7 +134,10 @@ final class MemberPlan {
         return steps;
     }
 
-    /** Those that are down go first, because the majority may need the running ones until then. */
+    /**
+     * The steps that remove surplus voters. Voters that are down are removed first, because the majority may need the running
+     * ones until then.
+     */
     private List<PlannedChange> removalsOfVoters() {
         var voters = surplus(Member.Role.VOTER);
         Set<Long> answering = voters.size() > 1 ? cluster.answering(voters) : Set.of();

@@ -90,7 +90,7 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
         keyspaces = List.copyOf(keyspaces);
     }
 
-    /** Without a floor. */
+    /** Without a revision floor. */
     public BackupCatalog(List<Entry> keyspaces) {
         this(keyspaces, 0);
     }

@@ -15,7 +15,7 @@ import java.util.Map;
  */
 record Origin(Endpoint endpoint, long clusterId, Map<Long, Long> nonces) {
 
-    /** What the status tells, which is not the nonces. */
+    /** The origin according to a member's status. It has no nonces, because the status does not include them. */
     static Origin of(Endpoint endpoint, MemberStatus status) {
         return new Origin(endpoint, status.header().clusterId(), Map.of());
     }

@@ -64,7 +64,7 @@ public final class EndpointHealthCheck {
             client.get(READ);
             return null;
         } catch (KvException e) {
-            // The server checks the user's rights only after it has confirmed the read with a majority.
+            // The server checks the user's permissions only after it has confirmed the read with a majority.
             return e.code().equals("PERMISSION_DENIED") ? null : e.getMessage();
         }
     }

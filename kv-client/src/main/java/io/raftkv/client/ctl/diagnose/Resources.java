@@ -21,7 +21,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
             ". A member that is full and behind may never receive a deletion or a compaction; see"
                     + " 'A full disk' in kv-server/docs/space.md";
 
-    /** A server refuses puts with less: its reserve, and the room for one more write. */
+    /** A server refuses puts if it has less free space than this: its reserve, plus the space for one more write. */
     private static final double FULL_DISK_BYTES = 65 << 20;
 
     private static final double LITTLE_DISK_BYTES = 1e9;

@@ -256,7 +256,7 @@ public final class Survey {
                 client.get(Get.of("health"));
                 return "";
             } catch (KvException e) {
-                // The server checks the user's rights only after it has confirmed the read with a majority.
+                // The server checks the user's permissions only after it has confirmed the read with a majority.
                 return e.code().equals("PERMISSION_DENIED") ? "" : e.getMessage();
             }
         }

@@ -24,7 +24,7 @@ record KeyspaceOutput(GlobalOptions kvctl, WriteOut usual) {
     private static final List<String> MACHINE =
             List.of("Machine", "Health", "Domain", "Drained", "Room", "Replicas", "Leaders");
 
-    /** What a change leads to. */
+    /** Prints the steps that a change causes. */
     void steps(List<String> steps) {
         switch (style()) {
             case JSON -> kvctl.println(EtcdJson.of(json -> json.strings("steps", steps)));

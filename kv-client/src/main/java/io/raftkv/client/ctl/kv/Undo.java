@@ -35,13 +35,13 @@ final class Undo {
 
     /** What happens to a key that differs between the two revisions. */
     enum Outcome {
-        /** It gets its former value and lease. */
+        /** The key gets its former value and lease. */
         RESTORED,
-        /** It already has them. */
+        /** The key already has its former value and lease. */
         ALREADY_RESTORED,
-        /** It did not exist at the first revision, and is kept. */
+        /** The key did not exist at the first revision, and is kept. */
         CREATED,
-        /** It was written or deleted after the second revision, and is left as it is. */
+        /** The key was written or deleted after the second revision, and is left as it is. */
         CHANGED_LATER,
         /** Its former lease has ended. Without the lease, the key would stay forever, so it is not written. */
         LEASE_ENDED,

@@ -53,7 +53,7 @@ public final class Authentication implements ServerInterceptor {
      * Recognizes the users of this member's cluster.
      *
      * @param commonNames whether a certificate identifies a user
-     * @param firstUsers calls wait while it is missing
+     * @param firstUsers the copy of users and roles; calls wait while it is missing
      */
     public Authentication(
             ReplicatedStore replicated, MvccStore store, Logins logins, CommonNames commonNames, AuthCopy firstUsers) {
@@ -64,12 +64,12 @@ public final class Authentication implements ServerInterceptor {
         this.firstUsers = firstUsers;
     }
 
-    /** Who has made the current call. */
+    /** The user who has made the current call. */
     public static Caller caller() {
         return CALLER.get();
     }
 
-    /** The same store, for the requests of the current call. */
+    /** A view of the store that makes requests as the user of the current call. */
     public static ReplicatedStore as(ReplicatedStore anonymous) {
         var caller = caller();
         return caller.isAnonymous() ? anonymous : anonymous.as(caller);
@@ -106,7 +106,10 @@ public final class Authentication implements ServerInterceptor {
         return held;
     }
 
-    /** The request was not even read, so the client must not be told that its outcome is unknown. */
+    /**
+     * The status for a call whose permissions could not be checked. Its request was not even read, so the status must not say
+     * that the outcome is unknown.
+     */
     private static Status statusOfUnchecked(Throwable failure) {
         return failure instanceof RaftException.TimedOut || failure instanceof RaftException.OutcomeUnknown
                 ? LeaderRequired.NO_LEADER
@@ -150,7 +153,7 @@ public final class Authentication implements ServerInterceptor {
             var name = commonNames == CommonNames.IDENTIFY_USERS
                     ? CommonName.ofClient(arrived.call().getAttributes())
                     : "";
-            // A certificate outlasts changes of its user, even those that a backup finds only in the log.
+            // A certificate stays valid when its user is changed, even by changes that a backup finds only in the log.
             long revision = arrived.rights() == CallRights.ROOT ? Long.MAX_VALUE : state.revision();
             return name.isEmpty() ? Caller.ANONYMOUS : Caller.of(name, revision);
         }

@@ -30,25 +30,28 @@ public final class CallLimit {
 
     static final Status REFUSAL = ChargedCall.TOO_MANY_REQUESTS;
 
-    /** A limit may be exceeded by this fraction for connections with few calls, so that no client can lock them out. */
+    /**
+     * Connections with few calls may exceed a limit by the limit divided by this number, so that no other client can lock them
+     * out.
+     */
     private static final int RESERVE_FRACTION = 16;
 
     private static final String TOO_LARGE =
             "a request is too large; store less in one key, or raise --max-request-bytes, and the heap with it, on all members";
 
-    /** These have a single response, but may wait for other clients indefinitely. */
+    /** Methods that count as streams. They have a single response, but may wait for other clients indefinitely. */
     private static final Set<String> LONG_REQUESTS = Set.of(
             LockGrpc.getLockMethod().getFullMethodName(),
             ElectionGrpc.getCampaignMethod().getFullMethodName());
 
-    /** Answered at once, and needed most when a server is overloaded. */
+    /** Methods that are exempt from the limit, because they are answered at once and are needed most when a server is overloaded. */
     private static final Set<String> DIAGNOSES = Set.of(
             HealthGrpc.getCheckMethod().getFullMethodName(),
             MaintenanceGrpc.getStatusMethod().getFullMethodName());
 
     /**
-     * Limits that are checked later, by the text of the refusal, and what an operator can do about them. The text cannot
-     * say it, because clients compare it literally.
+     * Advice for the operator about limits that are checked later, keyed by the text of the refusal. The refusal itself cannot
+     * include the advice, because clients compare its text literally.
      */
     private static final Map<String, String> ADVICE = Map.of(
             KvError.REQUEST_TOO_LARGE.text(),

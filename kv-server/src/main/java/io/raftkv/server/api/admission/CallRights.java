@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rights that each call needs if authentication is enabled. This is the only list of rights for calls. A server
- * with a call that is not in it does not start, so nobody can forget the rights of a new call.
+ * The permissions that each call needs if authentication is enabled. This is the only list of permissions for calls. A server
+ * with a call that is not in it does not start, so nobody can forget the permissions of a new call.
  */
 public enum CallRights {
     /** Everybody may make the call. */
@@ -19,11 +19,11 @@ public enum CallRights {
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
             "raftkv.Keyspaces/Which"),
 
-    /** Any user may read this. It needs no quorum, so the users are those of the state that is read. */
+    /** Any user may make the call. It needs no quorum, so the user is checked against this member's local state. */
     USER("etcdserverpb.Cluster/MemberList", "etcdserverpb.Maintenance/Status"),
 
     /**
-     * The call needs a user, with the rights for the keys, the alarm, the role or the user that it concerns. They are
+     * The call needs a user, with the permissions for the keys, the alarm, the role or the user that it concerns. They are
      * checked when the request is applied or read, see {@link io.raftkv.server.rights.Access}.
      */
     OF_REQUEST(
@@ -57,7 +57,7 @@ public enum CallRights {
 
     /**
      * Only the role root may make the call. It changes no data, and an operator needs it most without a quorum, so the
-     * rights are those of the state that is read.
+     * permissions are checked against this member's local state.
      */
     ROOT(
             "etcdserverpb.Maintenance/Defragment",
@@ -70,8 +70,8 @@ public enum CallRights {
             "raftkv.Keyspaces/LocalStatus"),
 
     /**
-     * Only the role root may make the call, according to the latest rights: this member first applies everything that was
-     * committed before the call. What goes through the log is checked again there.
+     * Only the role root may make the call, according to the latest permissions: this member first applies everything that was
+     * committed before the call. A request that goes through the log is checked again when it is applied.
      */
     ROOT_BY_LATEST_RIGHTS(
             "etcdserverpb.Auth/AuthDisable",
@@ -123,7 +123,7 @@ public enum CallRights {
     }
 
     /**
-     * The rights for a call.
+     * The permissions for a call.
      *
      * @param call its service and method, as in gRPC's path
      */
@@ -136,7 +136,7 @@ public enum CallRights {
         return rights;
     }
 
-    /** The calls with these rights. */
+    /** The calls with these permissions. */
     List<String> calls() {
         return calls;
     }

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 /** Reads the common name of a client's certificate, which identifies a user. */
 public final class CommonName {
 
-    /** Where a session keeps the name, because the certificate is the same for all calls of a connection. */
+    /**
+     * The key under which a TLS session caches the common name, because the certificate is the same for all calls of a
+     * connection.
+     */
     private static final String KEPT = CommonName.class.getName();
 
-    /** The identifier 2.5.4.3, encoded. */
+    /** The DER encoding of 2.5.4.3, the object identifier of a common name. */
     private static final byte[] COMMON_NAME = {0x55, 4, 3};
 
-    /** The tag of the only field that some certificates lack. */
+    /** The tag of the version field, the only optional field before a certificate's subject. */
     private static final int VERSION = 0xa0;
 
     private static final int UTF8_STRING = 0x0c;

@@ -21,7 +21,7 @@ public final class HeldCall<Q> extends ServerCall.Listener<Q> {
     private ServerCall.@Nullable Listener<Q> service;
     private boolean isCancelled;
 
-    /** That of the interceptor, which the thread that begins the call does not have. */
+    /** The gRPC context of the interceptor, saved because the thread that later begins the call does not have it. */
     private final Context context = Context.current();
 
     /** Holds a call until {@code beginning} passes it to its service. */

@@ -36,7 +36,10 @@ public final class LeaderRequired implements AutoCloseable {
 
     private final BooleanSupplier hasLeader;
     private final long patienceNanos;
-    /** In the order of their arrival, so that a simulation ends them in the same order each time. */
+    /**
+     * The open streams that require a leader, in the order of their arrival, so that a simulation ends them in the same order
+     * each time.
+     */
     private final Set<ServerCall<?, ?>> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final Queue<HeldCall<?>> held = new ConcurrentLinkedQueue<>();
@@ -44,7 +47,7 @@ public final class LeaderRequired implements AutoCloseable {
     private final long startEnd;
     private volatile boolean isStarting = true;
 
-    /** Without streams there is nothing to check. */
+    /** Whether the periodic check is suspended because no stream is open. */
     private volatile boolean isAsleep;
 
     private long lastSeen;
@@ -65,8 +68,9 @@ public final class LeaderRequired implements AutoCloseable {
     }
 
     /**
-     * This check. It also refuses all clients while this member is about to be removed, because it might not learn the
-     * outcome of requests that it forwards. The refusal tells clients that nothing has happened, so they use another member.
+     * An interceptor that performs this check. It also refuses all clients while this member is about to be removed, because it
+     * might not learn the outcome of requests that it forwards. The refusal tells clients that nothing has happened, so they use
+     * another member.
      */
     public ServerInterceptor unless(BooleanSupplier isRetiring) {
         return new ServerInterceptor() {
@@ -90,7 +94,7 @@ public final class LeaderRequired implements AutoCloseable {
         }
         var waiting = new HeldCall<>(call, () -> serve(call, headers, next));
         held.add(waiting);
-        loop.wake(); // the start may just have ended, and with it the checks at short intervals
+        loop.wake(); // the startup phase, with its frequent checks, may have just ended
         return waiting;
     }
 
@@ -131,7 +135,7 @@ public final class LeaderRequired implements AutoCloseable {
                 call.refuse(NO_LEADER);
             }
         }
-        if (isThere || isAsleep) { // a stream that has ended the sleep was admitted with a leader
+        if (isThere || isAsleep) { // the stream that woke this loop was admitted while there was a leader
             lastSeen = now;
         } else if (now - lastSeen >= patienceNanos) {
             for (var stream : streams.toArray(new ServerCall<?, ?>[0])) {

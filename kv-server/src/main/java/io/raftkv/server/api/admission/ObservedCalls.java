@@ -85,7 +85,7 @@ public final class ObservedCalls implements ServerInterceptor {
         return observe("", call, headers, next);
     }
 
-    /** The same observer for the calls of a keyspace besides the first. */
+    /** An interceptor that reports the calls of a keyspace other than the first to the same meters and logs. */
     public ServerInterceptor of(String keyspace) {
         return new ServerInterceptor() {
             @Override
@@ -131,7 +131,7 @@ public final class ObservedCalls implements ServerInterceptor {
         return message instanceof ByteString encoded ? encoded.size() : 0; // 0 for a refusal; see RequestReader
     }
 
-    /** The service may use it on any thread. */
+    /** A call that is being observed. Its service may use it on any thread. */
     private final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final RequestTimes times = new RequestTimes(System::nanoTime);
         private final Metadata headers;
@@ -161,7 +161,7 @@ public final class ObservedCalls implements ServerInterceptor {
         void receive(Object message) {
             meters.received(sizeOf(message));
             if (type != MethodDescriptor.MethodType.BIDI_STREAMING) {
-                // The call is about its first request. Further ones are refused, or are the rest of an upload.
+                // Only the first request is recorded. Further ones are refused, or are the rest of an upload.
                 request = request == null && message instanceof Message parsed ? parsed : request;
                 return;
             }
@@ -221,7 +221,10 @@ public final class ObservedCalls implements ServerInterceptor {
                     : Status.CANCELLED;
         }
 
-        /** The requests of a stream in both directions have their own lines, so its end matters only if it has failed. */
+        /**
+         * Writes the end of the call to the audit log. The requests of a bidirectional stream have their own lines, so the end of
+         * such a stream is logged only if it has failed.
+         */
         private void audit(Status outcome) {
             boolean isEndOfStream = type == MethodDescriptor.MethodType.BIDI_STREAMING
                     && (outcome.isOk() || outcome.getCode() == Status.Code.CANCELLED);
@@ -254,7 +257,7 @@ public final class ObservedCalls implements ServerInterceptor {
         }
     }
 
-    /** What the client does, on the connection's thread. */
+    /** Observes the events from the client, on the connection's thread. */
     private static final class Events<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ObservedCall<Q, ?> call;
 

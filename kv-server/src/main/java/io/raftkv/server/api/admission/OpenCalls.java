@@ -27,8 +27,9 @@ public final class OpenCalls implements ServerInterceptor {
     private static final Status SERVER_STOPPED = Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
 
     /**
-     * Says {@code none} for requests that were refused for lack of space. With the same message, an etcd executes the
-     * write that exceeds its quota, so {@code KvClient} could not know that this server never does so.
+     * A trailer with the value {@code none} on requests that were refused for lack of space. etcd returns the same error but
+     * executes the write that exceeds its quota. Without the trailer, {@code KvClient} could not know that the write had no
+     * effect.
      */
     private static final Metadata.Key<String> EFFECT =
             Metadata.Key.of("raftkv-effect", Metadata.ASCII_STRING_MARSHALLER);
@@ -47,9 +48,9 @@ public final class OpenCalls implements ServerInterceptor {
     private volatile Serving serving = Serving.ALL;
 
     /**
-     * Without any calls.
+     * Starts with no open calls.
      *
-     * @param whose names their clients in the log
+     * @param whose describes the clients in the log
      */
     public OpenCalls(ClientLimits limits, String whose) {
         this.limit = new CallLimit(limits, whose);
@@ -180,7 +181,10 @@ public final class OpenCalls implements ServerInterceptor {
             return UnimplementedServices.explain(failure, method);
         }
 
-        /** An earlier release, to which a call may be forwarded, answers {@code NO_SPACE} also after it has compacted. */
+        /**
+         * Whether the call was refused for lack of space and certainly had no effect. Compact is excluded: it may be forwarded to
+         * an earlier release, which returns {@code NO_SPACE} even after it has compacted.
+         */
         private static boolean hadNoEffect(Status status, String method) {
             return KvError.NO_SPACE.text().equals(status.getDescription())
                     && !method.equals(KVGrpc.getCompactMethod().getFullMethodName());

@@ -40,7 +40,7 @@ public final class RateLimit implements ServerInterceptor, AutoCloseable {
 
     static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-    /** The bucket holds the tokens of this time, but at least {@link #LEAST_BURST}. */
+    /** The bucket holds the tokens that accumulate in this many seconds, but at least {@link #LEAST_BURST}. */
     private static final double BURST_SECONDS = 0.1;
 
     private static final int LEAST_BURST = 10;
@@ -50,7 +50,7 @@ public final class RateLimit implements ServerInterceptor, AutoCloseable {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** A busy keyspace must neither lose its leases nor look dead. */
+    /** Methods that are never limited, because a busy keyspace must neither lose its leases nor look dead. */
     private static final Set<String> EXEMPT = Stream.of(
                     LeaseGrpc.getLeaseKeepAliveMethod(),
                     MaintenanceGrpc.getStatusMethod(),
@@ -81,7 +81,7 @@ public final class RateLimit implements ServerInterceptor, AutoCloseable {
     private double tokens;
     private long filledAt;
 
-    /** Without a limit at first. Registers its meters, with the name of the keyspace. */
+    /** Starts without a limit. Registers the meters, tagged with the name of the keyspace. */
     public RateLimit(Scheduler scheduler, MeterRegistry registry, String keyspace) {
         this.scheduler = scheduler;
         this.registry = registry;
@@ -163,7 +163,10 @@ public final class RateLimit implements ServerInterceptor, AutoCloseable {
         return Math.max(LEAST_BURST, rate * BURST_SECONDS);
     }
 
-    /** Returns false if the queue is full. It always has room for a stream, which waits in it only once. */
+    /**
+     * Queues a request that needs a token; returns false if the queue is full. A request on a stream is always queued, because
+     * each stream has at most one place in the queue.
+     */
     private boolean enqueue(ServerCall<?, ?> call, Runnable admit, @Nullable Runnable refuse) {
         boolean isFirst;
         synchronized (this) {
@@ -189,13 +192,13 @@ public final class RateLimit implements ServerInterceptor, AutoCloseable {
         return next;
     }
 
-    /** Decides about the waiters at the head of the queue, and returns when to do so again. */
+    /** Admits or refuses the waiters at the head of the queue, and returns when to do so again. */
     private synchronized long collect(long now, List<Runnable> due) {
         for (var each = queue.iterator(); each.hasNext(); ) {
             var waiter = each.next();
             var refuse = waiter.refuse();
             if (waiter.call().isCancelled()) {
-                // Nobody waits for it any more.
+                // The client has cancelled the call, so the waiter is just removed.
             } else if (takeToken(now)) {
                 due.add(waiter.admit());
             } else if (now < waiter.deadline()) {
@@ -223,7 +226,7 @@ public final class RateLimit implements ServerInterceptor, AutoCloseable {
         meters.forEach(registry::remove);
     }
 
-    /** A stream of requests. While there is a rate, it reads one at a time, and takes a token after each. */
+    /** A stream of requests. While a rate limit is set, it reads one request at a time, and takes a token after each. */
     private final class PacedStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         /** Requests that the service has asked for, and that gRPC has not been asked for yet. */

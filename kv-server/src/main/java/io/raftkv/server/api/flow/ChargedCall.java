@@ -28,30 +28,33 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     public static final Status TOO_MANY_REQUESTS =
             Status.RESOURCE_EXHAUSTED.withDescription(KvError.TOO_MANY_REQUESTS.text());
 
-    /** The text must not say that nothing was executed. */
+    /** The status for a response that does not fit in memory. A write has been executed by then, so the text must not deny that. */
     public static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription(
             "etcdserver: no memory for the response, which may be too large; read less at a time, with a limit. If the"
                     + " request was a write, it was executed");
 
-    /** Clients resume a stream after this. */
+    /** The status for a stream whose next response does not fit in memory. Clients reopen a stream after {@code UNAVAILABLE}. */
     public static final Status NO_MEMORY_FOR_STREAM = Status.UNAVAILABLE.withDescription(
             "etcdserver: no memory for the next response of this stream; open it again");
 
-    /** The objects of an open call, and those of each of its headers. */
+    /** The estimated heap size of an open call, and the overhead of each of its headers. */
     private static final int CALL_BYTES = 1_200;
 
     private static final int HEADER_BYTES = 48;
 
-    /** gRPC's default. */
+    /** A call is ready for more responses while fewer bytes than this are unsent. This is gRPC's default. */
     private static final int READY_BELOW_BYTES = 32 << 10;
 
-    /** Smaller requests are bounded by the limit on their number, even after their clients have given up. */
+    /**
+     * A request above this size stays charged after its client has given up. Smaller requests are bounded by the limit on their
+     * number.
+     */
     private static final int LARGE_REQUEST_BYTES = 4 << 10;
 
-    /** A request that needs more must not keep it for good while memory is short. */
+    /** A request that holds more memory than this must not keep it indefinitely while memory is short. */
     private static final int HOARDED_BYTES = 64 << 10;
 
-    /** Longer than any request waits for a leader. */
+    /** How long a service is assumed to need a request at most. Longer than any request waits for a leader. */
     private static final Duration LONGEST_WORK = Duration.ofSeconds(30);
 
     private final Charge charge;
@@ -60,7 +63,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final ResponseMemory responses;
     private final boolean hasSingleAnswer;
 
-    /** Used only by the thread, like the next field. */
+    /** Used only on {@link #thread}, like the next field. */
     private Listener<Q> service = new Listener<>() {};
 
     private boolean isRefused;
@@ -83,7 +86,8 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Passes a call on. Closes the gate's charge when the call has ended and its service no longer needs the request.
+     * Wraps a call and passes it to {@code next}. Closes the gate's charge when the call has ended and its service no longer
+     * needs the request.
      *
      * @param responseWeight the memory that a response needs on this transport, as a multiple of its size
      * @param next must lead to an interceptor that ends the call if it gets a {@link Status} in place of a request
@@ -97,7 +101,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         var charged = new ChargedCall<>(call, gate.charge(), gate.thread(), gate, responseWeight);
         gate.connect(call, charged::refuse);
         if (!charged.hasSingleAnswer) {
-            call.setOnReadyThreshold(1); // to learn when everything has left
+            call.setOnReadyThreshold(1); // so that onReady reports when all responses have been sent
         }
         boolean fits = charged.charge.queue(CALL_BYTES + sizeOf(headers));
         try {
@@ -123,7 +127,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return bytes;
     }
 
-    /** The way through the interceptors lets the meters and the audit log see the refusal. */
+    /**
+     * Refuses the call by passing the status to the interceptors in place of a request, so that the meters and the audit log see
+     * it.
+     */
     @SuppressWarnings("unchecked") // see start
     private void refuse(Status reason) {
         if (!isRefused) {
@@ -172,7 +179,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /** Releases the memory of the responses if all of them have left. */
+    /** Releases the memory of the responses if all of them have been sent. */
     private synchronized void noteIfDrained() {
         if (unsentBytes > 0 && super.isReady()) {
             unsentBytes = 0;
@@ -203,7 +210,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         service.onReady();
     }
 
-    /** Takes no lock for the status, because that wakes the connection's thread, which needs the lock to end the call. */
+    /**
+     * Sends the status without holding the lock, because sending wakes the connection's thread, which needs the lock to end the
+     * call.
+     */
     @Override
     public void close(Status status, Metadata trailers) {
         if (markClosed()) {
@@ -221,11 +231,14 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             return false;
         }
         isClosed = true;
-        charge.setSending(endOfWork == null); // the client still has to read the status, unless it has left
+        charge.setSending(endOfWork == null); // the client still has to read the status, unless it has given up
         return true;
     }
 
-    /** A request stays in the queue of the log when its client gives up, and so must stay charged. */
+    /**
+     * Releases the call's memory. A large request that is still being processed stays charged until the service closes the call,
+     * for at most {@link #LONGEST_WORK}, because it remains queued for the log when its client gives up.
+     */
     private synchronized void end() {
         gate.close();
         responses.end();
@@ -237,7 +250,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /** What the transport reports, on the thread. */
+    /** Receives the transport's events for this call, on the call's thread. */
     private final class Events extends Listener<Q> {
         @Override
         public void onMessage(Q request) {

@@ -16,15 +16,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The first handler of a client's connection. It has the connection's {@link MemoryAccount}, and charges what waits for the
- * socket. Belongs to the event loop.
+ * The first handler of a client's connection. It has the connection's {@link MemoryAccount}, and charges the bytes that wait to
+ * be written to the socket. Belongs to the event loop.
  */
 public final class ChargedConnection extends ChannelDuplexHandler {
 
-    /** Longer than a pause for garbage collection, and shorter than the usual timeout of the clients that wait. */
+    /**
+     * How long a client may make no progress before it counts as stalled. Longer than a pause for garbage collection, and shorter
+     * than the usual timeout of other clients that wait for memory.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** For a client to answer what a late event loop has only just sent. */
+    /** How long a client gets to react to data that a delayed event loop has only just sent. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
     private final MemoryAccount account;
@@ -50,7 +53,10 @@ public final class ChargedConnection extends ChannelDuplexHandler {
         return connection.account;
     }
 
-    /** The first step follows the writes that wait for the event loop, and the second its next look at the socket. */
+    /**
+     * Runs a task when the event loop has caught up. {@code execute} waits for the writes that are already queued, and
+     * {@code schedule} then waits until the loop has polled the socket again.
+     */
     private static void whenCaughtUp(Channel channel, Runnable task) {
         var loop = channel.eventLoop();
         try {
@@ -62,7 +68,7 @@ public final class ChargedConnection extends ChannelDuplexHandler {
         }
     }
 
-    /** Bypasses the other handlers, which would wait until the client has read their goodbye. */
+    /** Closes the socket directly. The other handlers would wait until the client has read their closing messages. */
     private static void disconnect(Channel channel) {
         var first = channel.pipeline().context(ChargedConnection.class);
         if (first != null) {
@@ -98,13 +104,13 @@ public final class ChargedConnection extends ChannelDuplexHandler {
         if (pending != pendingBytes) {
             socket.force(pending - pendingBytes);
             if (pending < pendingBytes) {
-                socket.setSending(false); // the oldest bytes have left
+                socket.setSending(false); // the oldest bytes have been sent
             }
             socket.setSending(pending > 0);
             pendingBytes = pending;
         }
         if (pending > 0 && !isFollowing) {
-            isFollowing = true; // nothing else reports that the rest has left
+            isFollowing = true; // only the empty write below reports when the remaining bytes have been sent
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(left -> context.executor().execute(() -> {
                         isFollowing = false;

@@ -8,26 +8,29 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import java.util.Collection;
 import java.util.List;
 
-/** Estimates the memory of a parsed request. Two bytes of its encoding can become an object of fifty. */
+/** Estimates the memory of a parsed request. Two bytes of its encoding can become an object of fifty bytes. */
 final class ParsedSize {
 
     private static final int OBJECT_BYTES = 64;
 
-    /** Counting the objects of a smaller request would cost more than it is worth. */
+    /** The objects of a request up to this size are not counted, because counting would cost more than it is worth. */
     private static final int SMALL_BYTES = 256;
 
-    /** A message, and up to three strings or lists in it. */
+    /** The objects assumed for each part of a Txn: the message, and up to three strings or lists in it. */
     private static final int OBJECTS_OF_A_PART = 4;
 
     private ParsedSize() {}
 
-    /** In bytes, with the request's log entry. */
+    /** The estimated memory of a parsed request and its log entry, in bytes. */
     static long of(Message request) {
         int size = request.getSerializedSize();
         return (long) RequestGate.WEIGHT * size + (size <= SMALL_BYTES ? 0 : OBJECT_BYTES * objectsIn(request));
     }
 
-    /** The usual writes avoid protobuf's reflection, whose first use stalls a connection, and which is slow afterwards, too. */
+    /**
+     * Counts the objects of a request. Put and Txn are counted without protobuf's reflection, which stalls a connection at its
+     * first use and is slow afterwards, too.
+     */
     private static long objectsIn(Message request) {
         if (request instanceof PutRequest) {
             return unknownIn(request);

@@ -28,13 +28,13 @@ public final class RequestFrames extends Http2FrameListenerDecorator {
     /** The first interceptor of a port whose connections have this decorator. */
     public static final ServerInterceptor INTERCEPTOR = RequestFrames::start;
 
-    /** A byte that says whether a message is compressed, and its size. */
+    /** The size of gRPC's message prefix: a byte that says whether the message is compressed, and the message's length. */
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
-    /** Deflate needs at least two bits for 258 bytes. */
+    /** The highest possible compression ratio: deflate needs at least two bits for 258 bytes. */
     private static final int MAX_GZIP_RATIO = 1032;
 
-    /** The connection whose headers are being passed on. gRPC has no other way from a stream to its call. */
+    /** The connection whose headers are being passed on. gRPC offers no other way to associate an HTTP/2 stream with its call. */
     private static final FastThreadLocal<@Nullable RequestFrames> OPENING = new FastThreadLocal<>();
 
     private final MemoryAccount account;

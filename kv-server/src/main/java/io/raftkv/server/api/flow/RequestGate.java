@@ -14,33 +14,39 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Passes a service's demand for requests on to the transport only when the budget has room for them. The transport gives
- * a stream no credit while nothing is requested, so a request that waits here holds at most one window. Belongs to one
+ * Passes a service's demand for requests on to the transport only when the budget has memory for them. The transport gives
+ * a stream no flow-control credit while nothing is requested, so a request that waits here holds at most one window. Belongs to one
  * thread, except for {@link #request}.
  */
 public final class RequestGate {
 
-    /** A request is on the heap twice: parsed, and as its log entry. */
+    /** The memory of a request, as a multiple of its size. A request is on the heap twice: parsed, and as its log entry. */
     public static final int WEIGHT = 2;
 
-    /** For a request that does not fit even on an idle server. */
+    /** The status for a request that does not fit in memory even on an idle server. */
     public static final Status TOO_LARGE = Status.INVALID_ARGUMENT.withDescription(KvError.REQUEST_TOO_LARGE.text());
 
-    /** So much is counted without asking, when a parsed request turns out to be larger than its encoding. */
+    /**
+     * If a parsed request needs more memory than was granted, up to this many extra bytes are charged without checking the
+     * budget.
+     */
     private static final int SURPLUS_BYTES = 16 << 10;
 
-    /** The record of a request that waits. An empty request needs far more for it than on the wire. */
+    /** The memory that tracks one waiting request. For an empty request, this is far more than its size on the wire. */
     private static final int RECORD_BYTES = 48;
 
     /** How the gate learns about requests. */
     public enum Source {
-        /** Each is {@linkplain #announce announced} before it is read. */
+        /** Each request is {@linkplain #announce announced} before it is read. */
         ANNOUNCED,
-        /** The only one is announced by a machine that forwards it, and keeps it until it is answered. */
+        /**
+         * The call's only request is announced by the machine that forwards it. That machine keeps the request until it is
+         * answered.
+         */
         FORWARDED,
-        /** They are counted when they arrive, and refused if there is no room. */
+        /** Requests are charged when they arrive, and refused if the budget has no memory for them. */
         UNANNOUNCED,
-        /** They are parsed already, and the charge covers them. */
+        /** The requests are parsed already, and the charge covers them. */
         PAID;
 
         boolean announces() {
@@ -51,8 +57,8 @@ public final class RequestGate {
     /**
      * A request whose size is known.
      *
-     * @param wireBytes what the transport receives for it
-     * @param cost what it needs until it is parsed
+     * @param wireBytes the bytes that the transport receives for it
+     * @param cost the memory that it needs until it is parsed
      */
     private record Announced(long wireBytes, long cost) {}
 
@@ -71,12 +77,15 @@ public final class RequestGate {
     private boolean isStream;
     private long demand;
 
-    /** The bytes that have arrived for requests that are not granted. Negative while granted ones are still missing. */
+    /**
+     * The bytes received for requests that have not been granted memory yet. Negative while bytes of granted requests are still
+     * to arrive.
+     */
     private long balance;
 
     private long queuedBytes;
 
-    /** Until the call has started, and while a request waits for memory. */
+    /** True until the call has started, and while a request waits for memory. */
     private boolean isPaused = true;
 
     private boolean hasRequest;
@@ -96,7 +105,10 @@ public final class RequestGate {
         this.source = source;
     }
 
-    /** The refusal for a request that could not wait for so much memory. A client repeats it only if that may help. */
+    /**
+     * The status for a request that was denied {@code cost} bytes. It lets the client retry only if that much memory can ever be
+     * granted.
+     */
     public static Status refusalOf(Charge charge, long cost) {
         return charge.couldEverGet(cost) ? ChargedCall.TOO_MANY_REQUESTS : TOO_LARGE;
     }
@@ -132,7 +144,10 @@ public final class RequestGate {
         charge.setReceiving(false);
     }
 
-    /** The service asks for requests. On a stream, that also says that it has finished as many. Any thread may call it. */
+    /**
+     * The service asks for {@code count} more requests. On a stream, this also means that it has finished that many earlier
+     * requests, so their memory is released. Any thread may call it.
+     */
     void request(int count) {
         onThread(() -> {
             for (int i = 0; isStream && i < count && !delivered.isEmpty(); i++) {
@@ -158,7 +173,7 @@ public final class RequestGate {
     /**
      * The next request begins. {@link #receive} must follow.
      *
-     * @param wireBytes what the transport receives for it
+     * @param wireBytes the bytes that the transport receives for it
      * @param size its size at most, after decompression; 0 if the transport is going to refuse it
      */
     public void announce(long wireBytes, long size) {
@@ -168,7 +183,7 @@ public final class RequestGate {
         }
     }
 
-    /** The transport is about to get so many bytes. */
+    /** Called just before the transport receives this many bytes of the call's requests. */
     public void receive(long bytes) {
         if (balance < 0
                 || (!announced.isEmpty()
@@ -212,7 +227,10 @@ public final class RequestGate {
         }
     }
 
-    /** The transport may deliver the request at once, so this object's state must be complete before it is asked. */
+    /**
+     * Asks the transport for the next request, or refuses the call if the memory was not granted. The transport may deliver the
+     * request at once, so this object's state must be updated first.
+     */
     private void pass(boolean isGranted) {
         if (isClosed) {
             return;
@@ -225,7 +243,7 @@ public final class RequestGate {
         demand--;
         balance -= next.wireBytes();
         granted.add(next.cost());
-        charge.setReceiving(false); // the wait for each request has its own beginning
+        charge.setReceiving(false); // restarts the stall timer for each request
         transport.accept(1);
     }
 

@@ -15,13 +15,16 @@ public final class ResponseMemory {
     /** How long a response waits for memory before it is refused. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-    /** How long memory stays reserved for a stream that was told to go on, and sends nothing. */
+    /** How long memory stays reserved for a stream that was told that it is ready, but sends nothing. */
     private static final Duration UNUSED = Duration.ofSeconds(1);
 
-    /** So much of a response is never refused. For a single response, it is part of what the call itself costs. */
+    /**
+     * Up to this many bytes of a response are never refused. For a call with a single response, the call's own charge covers
+     * them.
+     */
     private static final int SMALL_BYTES = 512;
 
-    /** The objects that queue a response. */
+    /** The estimated heap size of the objects that queue a response. */
     private static final int QUEUE_BYTES = 128;
 
     private static final Context.Key<@Nullable ResponseMemory> CURRENT = Context.key("response memory");
@@ -32,10 +35,10 @@ public final class ResponseMemory {
 
     // Parts of the charge, guarded by this object's lock.
 
-    /** For the next responses of a stream. Returned whenever the earlier ones have left. */
+    /** Bytes reserved for the next responses of a stream. Released whenever all earlier responses have been sent. */
     private long reserved;
 
-    /** For the next response, however long that takes. */
+    /** Bytes held for the next response, however long it takes until that response is sent. */
     private long expected;
 
     private long unsent;
@@ -47,7 +50,7 @@ public final class ResponseMemory {
      * The memory of a call that has no response yet.
      *
      * @param weight the memory that a response needs, as a multiple of its size
-     * @param onReserved runs when the memory is there that {@link #reserve} has found missing
+     * @param onReserved runs when the memory that {@link #reserve} had to wait for is available
      */
     public ResponseMemory(Charge charge, int weight, Runnable onReserved) {
         this.charge = charge;
@@ -55,7 +58,7 @@ public final class ResponseMemory {
         this.onReserved = onReserved;
     }
 
-    /** That of the current call; without any limit if the call came through no port, as in a simulation. */
+    /** The response memory of the current call; without any limit if the call came through no port, as in a simulation. */
     public static ResponseMemory current() {
         var memory = CURRENT.get();
         if (memory != null) {
@@ -78,7 +81,7 @@ public final class ResponseMemory {
     // Before a response.
 
     /**
-     * Builds a response. A read that finds no room is abandoned, waits for as much as it seems to need, and is made again.
+     * Builds a response. A read that runs out of memory is abandoned, waits for as much memory as it seems to need, and is retried.
      *
      * @param attempt is repeated only if {@link ResponseLimit#take} has failed, which it never calls for a write
      */
@@ -103,8 +106,8 @@ public final class ResponseMemory {
     }
 
     /**
-     * Whether a stream has memory for its next response. If not, the call becomes ready when it has. Also true for a
-     * response that can never be sent, because only sending it tells the client.
+     * Whether a stream has memory for its next response. If not, the call becomes ready once the memory is available. Also true
+     * for a response that can never be sent, because only the attempt to send it reports the error to the client.
      */
     public synchronized boolean reserve(long bytes) {
         long missing = costOf(bytes) - reserved;
@@ -159,7 +162,7 @@ public final class ResponseMemory {
         return charge.acquire(bytes, MAX_WAIT);
     }
 
-    /** Sets how much may wait for this call in the connection to another machine. Returns false if that is too much. */
+    /** Sets how many bytes may be buffered for this call in the connection to another machine. Returns false if that is too much. */
     public synchronized boolean setRelayed(long bytes) {
         long more = bytes - relayed;
         relayed = bytes;
@@ -194,7 +197,7 @@ public final class ResponseMemory {
         return true;
     }
 
-    /** All responses so far have left. */
+    /** Releases the memory of the responses. Called when all responses so far have been sent. */
     synchronized void drained() {
         charge.release(unsent + reserved);
         unsent = 0;
@@ -252,7 +255,7 @@ public final class ResponseMemory {
             return isGranted;
         }
 
-        /** Keeps what a complete response needs, and returns the rest. */
+        /** Keeps the memory that a complete response needs, and releases the rest. */
         void finish(boolean isComplete) {
             long kept = isComplete ? Math.min(used, paid) : 0;
             charge.release(paid - kept);

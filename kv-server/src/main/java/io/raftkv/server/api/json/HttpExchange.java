@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpExchange implements ServerStreams.Request {
 
-    /** So much of a body is read before memory is granted for it. Less than the window of a stream. */
+    /** This many bytes of a body are read before memory is granted for it. Less than the window of a stream. */
     private static final int UNASKED_BYTES = 32 << 10;
 
     /** The objects of an exchange, and those that the parser creates for each value. */

@@ -19,8 +19,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts clients whose certificates were signed by a trusted authority, are not revoked, and are valid for an allowed
- * name. Java's own check of revocation is not used, because it also refuses certificates of authorities that have not
+ * Accepts clients whose certificates were signed by a trusted CA, are not revoked, and are valid for an allowed
+ * name. Java's own check of revocation is not used, because it also refuses certificates of CAs that have not
  * published a list.
  */
 final class AcceptedCertificates extends X509ExtendedTrustManager {
@@ -69,7 +69,7 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-        chain[0].checkValidity(); // Java accepts an expired certificate if it is itself one of the authorities
+        chain[0].checkValidity(); // Java accepts an expired certificate if it is itself one of the CAs
         for (var certificate : chain) {
             if (revoked.stream().anyMatch(list -> list.isRevoked(certificate))) {
                 throw new CertificateException("revoked by --client-crl-file: serial number "

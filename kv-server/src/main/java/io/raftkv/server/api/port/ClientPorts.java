@@ -54,7 +54,7 @@ public final class ClientPorts implements AutoCloseable {
     private static final String KEYSPACE_FLAG = "--keyspace-urls";
     private static final String PEER_FLAG = "--listen-peer-urls";
 
-    /** How much a call may send before the budget has room for its request; HTTP/2's default. */
+    /** How much a call may send before the budget has memory for its request; HTTP/2's default. */
     private static final int WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
     /**

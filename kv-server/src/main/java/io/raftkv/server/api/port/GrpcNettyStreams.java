@@ -22,7 +22,10 @@ import java.util.logging.Logger;
 /** Adds to a connection of grpc-netty what the server's own HTTP/2 offers by itself. Belongs to the event loop. */
 final class GrpcNettyStreams implements ServerStreams {
 
-    /** It would log a stack trace for each stream of a client that leaves without reading. Keeps the level from being lost. */
+    /**
+     * The logger of gRPC's handler, which would log a stack trace for each stream of a client that disconnects without reading.
+     * This reference keeps the logger, and the level set on it, from being garbage-collected.
+     */
     private static final Logger HANDLER_LOG = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
     static {

@@ -19,7 +19,7 @@ import java.util.function.Function;
  */
 final class Excuses {
 
-    /** Several fit into the patience of {@link ForwardedClients}. */
+    /** Several of these intervals fit into the timeout of {@link ForwardedClients}. */
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private record Wait(Channel machine, CallOrigin client, CompletableFuture<?> room) {}

@@ -15,7 +15,10 @@ import java.util.Set;
  */
 final class ForwardedClients {
 
-    /** Longer than that of the machine to which the client is connected, which can judge it better. */
+    /**
+     * Longer than the timeout on the machine to which the client is connected, which can better judge whether the client is
+     * stalled.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private record Client(MemoryAccount account, Set<Runnable> resets) {}

@@ -177,7 +177,7 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Tries the machines of a keyspace in turn, again and again, until the patience has run out. One step at a time.
+     * Tries the machines of a keyspace in turn, again and again, until the timeout has expired. One step at a time.
      */
     final class Search {
         private final long group;

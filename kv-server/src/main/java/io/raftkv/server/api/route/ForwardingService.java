@@ -140,7 +140,7 @@ public final class ForwardingService implements BindableService {
         return trailers;
     }
 
-    /** Those of the client's connection. The certificate of the machine that forwards must not identify a user. */
+    /** The attributes of the client's connection. The certificate of the machine that forwards must not identify a user. */
     private static Attributes attributesOf(CallOrigin origin) {
         var attributes = Attributes.newBuilder().set(CommonName.FORWARDED, origin.getCertificate());
         try {

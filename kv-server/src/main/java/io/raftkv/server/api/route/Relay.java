@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a client on its way through this machine. Each side gets its next message only when the other side is
- * ready for it, and this machine's budget has room for it. Until a machine has accepted the call, the first requests are
+ * ready for it, and this machine's budget has memory for it. Until a machine has accepted the call, the first requests are
  * kept, so that another machine can be asked.
  *
  * <p>The threads of both connections call it, so it is guarded by its own lock.

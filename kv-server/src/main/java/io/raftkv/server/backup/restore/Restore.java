@@ -54,9 +54,9 @@ public record Restore(
 
     /** Whether a snapshot without a matching digest is refused. */
     public enum DigestPolicy {
-        /** It is refused. */
+        /** The file is refused. */
         REQUIRED,
-        /** It is restored. */
+        /** The file is restored. */
         IGNORED
     }
 

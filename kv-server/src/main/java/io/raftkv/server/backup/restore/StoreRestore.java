@@ -49,9 +49,9 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
 
     /** Whether the new store has the users and roles of the old one, and needs them if the old one did. */
     public enum AuthPolicy {
-        /** They are restored. */
+        /** Users and roles are restored. */
         KEPT,
-        /** They are left out. */
+        /** Users and roles are left out. */
         DROPPED
     }
 
@@ -64,7 +64,7 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
      */
     public record Result(long revision, long leases, List<String> left) {}
 
-    /** Without a floor. */
+    /** Without a revision floor. */
     public StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
         this(authPolicy, addedRevisions, 0);
     }
@@ -158,7 +158,7 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
         return leases[0];
     }
 
-    /** What is not restored. */
+    /** Lists the contents of the backup that are not restored. */
     private static List<String> listOmitted(BoltReader database, AuthPolicy authPolicy) throws IOException {
         if (!database.buckets().contains(Buckets.KEY)) {
             throw new DamagedFileException("it has no bucket " + Buckets.KEY);

@@ -73,7 +73,7 @@ final class FullMerge {
         }
     }
 
-    /** Logs it if the disk has no room for merged files of this size. */
+    /** Logs it if the disk has no free space for merged files of this size. */
     static boolean hasRoom(RocksDatabase database, long bytes) {
         long free = SpaceLimit.freeBytes(database.directory());
         if (bytes + LEFT_FREE_BYTES > free) {

@@ -18,7 +18,7 @@ final class InboxSpace {
 
     private final LongSupplier freeBytes;
 
-    /** For all open receivers. What they have written since still counts, which errs on the safe side. */
+    /** The bytes reserved for all open receivers. Bytes that they have already written still count, which errs on the safe side. */
     private long reservedBytes;
 
     InboxSpace(LongSupplier freeBytes) {

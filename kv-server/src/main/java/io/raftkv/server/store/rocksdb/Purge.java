@@ -25,7 +25,7 @@ final class Purge {
     private final Supplier<SortedSet<Long>> numbersInUse;
     private final FullMerge merge = new FullMerge();
 
-    /** One thread, and room for one more run. */
+    /** One thread, and queue capacity for one more run. */
     private final ExecutorService runs = new ThreadPoolExecutor(
             0,
             1,

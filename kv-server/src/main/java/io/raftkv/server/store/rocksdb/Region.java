@@ -197,7 +197,7 @@ final class Region {
         return database;
     }
 
-    /** For reads of the current state. They confine an iterator to this region. */
+    /** The options for reads of the current state. They confine an iterator to this region. */
     ReadOptions readOptions() {
         return readOptions;
     }

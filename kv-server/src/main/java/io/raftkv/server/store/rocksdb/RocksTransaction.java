@@ -27,7 +27,7 @@ final class RocksTransaction implements StoreTransaction {
 
     private long bytes;
 
-    /** Takes over one use of the region. */
+    /** Takes over the caller's reference to the region, and releases it in {@link #close}. */
     RocksTransaction(Region region) {
         this.region = region;
         this.database = region.database();

@@ -95,7 +95,8 @@ final class RocksTuning implements AutoCloseable {
         var tuning = new RocksTuning();
         tuning.dbOptions.setAllowConcurrentMemtableWrite(false).setEnableWriteThreadAdaptiveYield(false);
         tuning.familyOptions.setTargetFileSizeBase(SHARED_FILE_BYTES);
-        // A merged file has only one region, so the space of a store can be freed without room for its neighbors.
+        // A merged file has only one region, so the space of a store can be freed without extra disk space for its
+        // neighbors.
         try (var byRegion = new SstPartitionerFixedPrefixFactory(Long.BYTES)) {
             tuning.familyOptions.setSstPartitionerFactory(byRegion);
         }

@@ -12,8 +12,8 @@ import org.rocksdb.SstFileMetaData;
 
 /**
  * Empties level 0 of a shared database in steps that fit on a nearly full disk. Flushed files have the data of all regions, so
- * merging them as usual would rewrite all regions at once. This splits the oldest ones into small files in level 1, and makes
- * room there by moving these to level 2, one at a time. RocksDB must not begin merges of its own meanwhile.
+ * merging them as usual would rewrite all regions at once. This splits the oldest ones into small files in level 1, and frees
+ * space there by moving these to level 2, one at a time. RocksDB must not begin merges of its own meanwhile.
  *
  * @param checkNotStopped throws to end the work
  */

@@ -198,7 +198,7 @@ public final class SharedRocks implements AutoCloseable {
         return true;
     }
 
-    /** The name for a file that the next start deletes; null if the disk has no room for so many bytes. */
+    /** The name for a file that the next start deletes; null if the disk has no free space for so many bytes. */
     public @Nullable Path temporaryPath(long bytes) {
         return directory.temporaryPath(bytes);
     }

@@ -34,7 +34,7 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
 
     /**
      * Reads both files, which may be the same. Of the certificates, it uses the first that belongs to the key, and those of
-     * the authorities that have signed it, in whatever order the file contains them.
+     * the CAs that have signed it, in whatever order the file contains them.
      *
      * @throws IllegalArgumentException if a file cannot be used, or the key belongs to another certificate; names the
      *     setting and the file
@@ -49,7 +49,7 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
         return new Identity(chainOf(own, certificates), key);
     }
 
-    /** The certificate {@code own}, followed by those of {@code certificates} whose authorities have signed it. */
+    /** The certificate {@code own}, followed by those of {@code certificates} whose CAs have signed it. */
     public static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> certificates) {
         var chain = new ArrayList<X509Certificate>();
         var next = Optional.of(own);

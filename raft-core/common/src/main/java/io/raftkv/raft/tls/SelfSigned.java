@@ -22,8 +22,8 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Creates a certificate that is signed with its own key, for servers that encrypt connections without a certificate
- * authority. Others can only trust it if they have a copy of it.
+ * Creates a certificate that is signed with its own key, for servers that encrypt connections without a CA. Others can only trust
+ * it if they have a copy of it.
  */
 @Internal
 public final class SelfSigned {
@@ -96,7 +96,7 @@ public final class SelfSigned {
         return Der.encode(Der.GENERALIZED_TIME, TIME.format(instant).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Some clients only trust a certificate that is an authority, even if it is self-signed. */
+    /** Some clients only trust a certificate that is a CA, even if it is self-signed. */
     private static byte[] isAuthority() {
         return extension(BASIC_CONSTRAINTS, Der.encode(Der.SEQUENCE, Der.encode(Der.BOOLEAN, new byte[] {(byte) 0xff
         })));

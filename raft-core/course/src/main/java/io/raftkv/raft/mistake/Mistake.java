@@ -3,12 +3,12 @@ package io.raftkv.raft.mistake;
 import java.util.List;
 
 /**
- * A mistake that can be planted into the sources.
+ * A bug that can be injected into the sources.
  *
  * @param id short name, for files and links
  * @param title what the servers do wrong, with the name of the known bug if there is one
- * @param changes the changes that make the mistake
- * @param example a run of {@code io.raftkv.raft.world} in which the mistake breaks a guarantee: the number of servers and the
+ * @param changes the changes that inject the bug
+ * @param example a run of {@code io.raftkv.raft.world} in which the bug breaks a guarantee: the number of servers and the
  *     texts of the actions, separated by dots. Empty if there is none
  */
 public record Mistake(String id, String title, List<Replacement> changes, String example) {

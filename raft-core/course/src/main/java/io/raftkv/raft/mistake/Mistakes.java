@@ -4,7 +4,7 @@ import static io.raftkv.raft.mistake.Replacement.ofCore;
 
 import java.util.List;
 
-/** Mistakes in the algorithm. Each is one that a good engineer might make on a bad day, or has made. */
+/** Bugs to inject into the algorithm. Each is one that a good engineer might make on a bad day, or has made. */
 public final class Mistakes {
 
     public static final Mistake ACKNOWLEDGES_EARLY = Mistake.of(

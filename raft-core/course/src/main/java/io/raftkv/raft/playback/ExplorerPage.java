@@ -129,7 +129,7 @@ public final class ExplorerPage {
      * The page with the core.
      *
      * @param core the script that adds the core to {@code raftCores}
-     * @param mistakes the mistakes that can be planted, as {@code mistakes.js} reads them
+     * @param mistakes the bugs that can be injected, as {@code mistakes.js} reads them
      * @param recordings the texts of the recordings by the ids of their lessons
      */
     public static String of(String core, List<?> mistakes, Map<String, String> recordings) {

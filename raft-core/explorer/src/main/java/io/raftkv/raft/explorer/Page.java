@@ -14,7 +14,7 @@ public final class Page {
 
     private Page() {}
 
-    /** Whether the current run has this mistake. The core of the page asks in each method that a mistake changes. */
+    /** Whether the current run has this injected bug. The core of the page asks in each method that an injected bug changes. */
     public static boolean isPlanted(String mistake) {
         return planted.equals(mistake);
     }

@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides what a server accepts when its disk is nearly full, and informs the operator.
  *
- * <p>Without room, the server refuses its clients' writes and transfers its leadership. It still accepts entries from a
+ * <p>Without free space, the server refuses its clients' writes and transfers its leadership. It still accepts entries from a
  * leader, which has already accepted them itself, and may use the first quarter of the storage's reserve for them.
  * Commands that free space, or that are needed to free space, may use three quarters, because a state machine that
  * writes its state to disk, or a snapshot from the leader, may just have used half of the reserve. The rest is for
- * writes that cannot be refused. When there is room again, the server accepts everything again without any action by
+ * writes that cannot be refused. When there is free space again, the server accepts everything again without any action by
  * the operator.
  *
- * <p>A server that has room refuses the same writes if {@link FullPeers} would keep them from being committed. The
+ * <p>A server that has free space refuses the same writes if {@link FullPeers} would keep them from being committed. The
  * uncommitted entries of a leader that refuses writes may also use three quarters of a follower's reserve.
  */
 public final class DiskSpace {
@@ -48,7 +48,7 @@ public final class DiskSpace {
     /** How many bytes must be free for any write to be accepted. */
     private final long neededBytes;
 
-    /** How often a leader without room tries to transfer its leadership. */
+    /** How often a leader without free space tries to transfer its leadership. */
     private final long handOverEveryNanos;
 
     private boolean hadRoom = true;
@@ -72,17 +72,17 @@ public final class DiskSpace {
         this.handOverEveryNanos = 2 * config.raft().electionTimeout().toNanos();
     }
 
-    /** Whether this server's own disk has room for any write. Any thread may call it. */
+    /** Whether this server's own disk has free space for any write. Any thread may call it. */
     public boolean hasRoom() {
         return space.hasRoomFor(neededBytes);
     }
 
-    /** Whether there is room for any write, here and on the servers that must store it too. */
+    /** Whether there is free space for any write, here and on the servers that must store it too. */
     boolean takesWrites() {
         return hasRoom() && !peers.preventWrites();
     }
 
-    /** Whether there is room for this command of a client. */
+    /** Whether there is free space for this command of a client. */
     public boolean takes(ByteBuffer command) {
         return takesWrites() || (hasRoomToFreeSpace() && mayUseReserve.test(command));
     }
@@ -99,16 +99,16 @@ public final class DiskSpace {
     }
 
     /**
-     * A leader that refuses writes may have taken some before it knew of the full disks. Nothing can be deleted until they
-     * are committed, so they may use as much of the reserve as a deletion. Committed entries may not: a server that lacks
-     * them may be far behind, and needs its reserve for a snapshot.
+     * Whether the request carries uncommitted entries from a leader that now refuses writes. The leader may have appended them
+     * before it knew of the full disks. No deletion can be committed before them, so they may use as much of the reserve as a
+     * deletion. Committed entries may not: a server that lacks them may be far behind, and needs its reserve for a snapshot.
      */
     private boolean hasLastWritesOfLeader(AppendEntries request) {
         return peers.preventWrites() && request.entries().getLast().index() > request.leaderCommit();
     }
 
     /**
-     * The part of a peer's message that the core gets, or null if there is none. Entries that there is no room for are
+     * The part of a peer's message that the core gets, or null if there is none. Entries that do not fit on the disk are
      * dropped, as if the network had lost them, and the leader resends them. Forwarded proposals are refused. Also exchanges
      * the notices of {@link FullPeers}.
      */
@@ -123,7 +123,7 @@ public final class DiskSpace {
         if (takesWrites()) {
             return message;
         }
-        // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
+        // A follower reports only its own disk. Otherwise it and its leader would echo each other's notices for ever.
         boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
         boolean tellsFollower = message instanceof AppendEntriesResponse && leadsTermOf(message);
         if (tellsLeader || tellsFollower) {
@@ -134,7 +134,8 @@ public final class DiskSpace {
 
     private @Nullable Message admitForwarded(ForwardedProposals message) {
         var split = forwarded.split(message, this::takes);
-        // In an earlier term, this server may have taken a copy before it was restarted.
+        // Refuse only in the term that this server leads: it may have accepted a copy of an older message before a
+        // restart.
         if (!split.refused().isEmpty() && leadsTermOf(message)) {
             peers.sendNotice(message); // first, so that the follower knows the reason
             peers.sendRefusal(message, split.refused());
@@ -148,7 +149,11 @@ public final class DiskSpace {
         return raft.isLeader() && message.term() == raft.currentTerm();
     }
 
-    /** Why a leader has refused a command for lack of room. One that may use the reserve is worth another try. */
+    /**
+     * The exception for a command that the leader has refused for lack of capacity. It is {@code Overloaded}, which invites a
+     * retry, if this server would still accept the command, for example because it may use the reserve. Otherwise it is
+     * {@code DiskFull}.
+     */
     public RaftException refusal(ByteBuffer command) {
         return takes(command)
                 ? new RaftException.Overloaded("the leader has too many uncommitted entries"
@@ -161,16 +166,19 @@ public final class DiskSpace {
         return hasRoom() && peers.preventWrites() ? peers.describe() : space.describe();
     }
 
-    /** How much space is left here, and what to do; empty while there is room. Any thread may call it. */
+    /**
+     * A message for the operator that says how much space is left on this disk and what to do; empty while there is enough. Any
+     * thread may call it.
+     */
     public String shortage() {
         return hasRoom() ? "" : space.describe();
     }
 
     /**
-     * Whether this server should transfer its leadership now because it leads without room. Must be called once per
-     * turn; it also logs when the disk runs out of room and when it has room again.
+     * Whether this server should transfer its leadership now because it leads without free space. Must be called once per
+     * turn; it also logs when the disk runs out of free space and when it has free space again.
      *
-     * <p>The server tries until another one takes over. If the leadership comes back, the peers have no room either.
+     * <p>The server tries until another one takes over. If the leadership comes back, the peers have no free space either.
      * The server then keeps it for a while, because clients that free space need a stable leader.
      */
     public boolean isTimeToHandOver(long now) {

@@ -10,22 +10,26 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Decides which forwarded proposals a leader without room can refuse before its core sees them. A refusal promises that the
- * proposal has no effect, and the network may deliver it twice. So the core must not have had a copy before, and must get
- * none later. As in the core's {@code ForwardedOnce}, the highest numbers are enough to tell, because a follower counts
- * upwards. Used only by the consensus loop.
+ * Decides which forwarded proposals a leader without free space can refuse before its core sees them. A refusal promises that the
+ * proposal has no effect, and the network may deliver it twice. So the core must not have received a copy of a refused proposal
+ * before, and must not receive one later. As in the core's {@code ForwardedOnce}, remembering the highest proposal numbers is
+ * enough, because a follower's numbers ascend. Used only by the consensus loop.
  */
 final class ForwardedWrites {
 
     /**
-     * What becomes of a message. A proposal that is in neither list is dropped, as if the network had lost it.
+     * The proposals of one message, divided into accepted and refused ones. A proposal that is in neither list is dropped, as if
+     * the network had lost it.
      *
-     * @param taken for the core
+     * @param taken the proposals to pass to the core
      * @param refused the numbers of proposals that the core has not had since this server started, and will never get
      */
     record Split(List<Proposal> taken, List<Long> refused) {}
 
-    /** One start of one follower: its numbers share their upper bits ({@link Proposal#number}). */
+    /**
+     * Identifies a follower between two restarts. Its proposal numbers in that time share their upper bits
+     * ({@link Proposal#number}).
+     */
     private record Start(long follower, long upperBits) {}
 
     private static final class Highest {
@@ -37,7 +41,7 @@ final class ForwardedWrites {
 
     private final Map<Start, Highest> highest = new HashMap<>();
 
-    /** Must get every message that is forwarded to this server, also while there is room. */
+    /** Divides the proposals of a message. Must be called for every forwarded message, even while the disk has free space. */
     Split split(ForwardedProposals message, Predicate<ByteBuffer> hasRoom) {
         var split = new Split(new ArrayList<>(), new ArrayList<>());
         for (Proposal proposal : message.proposals()) {

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The other servers that refuse writes for lack of disk space. A leader must know them even if it has room itself: a write
+ * The other servers that refuse writes for lack of disk space. A leader must know them even if it has free space itself: a write
  * that no majority can store would stay in its log, ahead of the deletions that could free the space.
  *
- * <p>Such a server says so with a notice, which it repeats with each heartbeat, and which counts for an election timeout. The
- * notice is a {@link ProposalsRefused} without numbers, because the core of an earlier release does nothing with that. Used
+ * <p>Such a server says so with a notice, which it repeats with each heartbeat, and which is valid for an election timeout. The
+ * notice is a {@link ProposalsRefused} without numbers, because the core of an earlier release ignores such a message. Used
  * only by the consensus loop.
  */
 final class FullPeers {
@@ -33,7 +33,10 @@ final class FullPeers {
     /** Followers that need a snapshot. The core also probes them between two attempts to send one. */
     private final Set<Long> behindTheLog = new HashSet<>();
 
-    /** The term of all this. What a former leader said may have been about its followers. */
+    /**
+     * The term that the two collections above belong to. They are cleared in a new term, because a former leader's notice may
+     * have been about its followers' disks.
+     */
     private long term;
 
     FullPeers(Raft raft, Environment environment) {
@@ -42,7 +45,7 @@ final class FullPeers {
         this.timeoutNanos = raft.config().electionTimeout().toNanos();
     }
 
-    /** Answers a message with a notice. It repeats that message's term, so it deposes nobody. */
+    /** Answers a message with a disk-full notice. The notice carries that message's term, so it cannot make a leader step down. */
     void sendNotice(Message answered) {
         sendRefusal(answered, List.of());
     }
@@ -103,7 +106,7 @@ final class FullPeers {
         }
     }
 
-    /** Why they {@link #preventWrites}, and what to do. */
+    /** A message for the operator: whose full disks {@link #preventWrites prevent writes}, and what to do. */
     String describe() {
         String ids = noticedAt.keySet().stream().sorted().map(Long::toHexString).collect(Collectors.joining(", "));
         String cause = raft.isLeader()

@@ -18,19 +18,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a leader report a follower that lacks entries which it has acknowledged: it was started from an older copy of its data,
  * or its disk ignores fsync. Raft assumes that this cannot happen, so {@code matchIndex} never falls (P Figure 2). The core
- * takes such a follower's rejections for late ones, and the follower gets no further until the next term, or until it
+ * ignores such a follower's rejections as outdated, and the follower makes no progress until the next term, or until it
  * needs a snapshot.
  *
- * <p>Once it is reported, its rejections are kept from the core, which so takes it for crashed. Otherwise the leader would
+ * <p>Once the follower is reported, its rejections are dropped, so the core treats it as crashed. Otherwise the leader would
  * count on it when it changes the members, and would keep leading a majority that can commit nothing.
  *
- * <p>A late rejection is soon followed by an acceptance. So only a long run of them counts. Only the consensus loop may
- * call {@link #hear}.
+ * <p>A rejection that is merely delayed is soon followed by an acceptance. So only a long run of rejections counts. Only the
+ * consensus loop may call {@link #hear}.
  */
 public final class LostEntries {
     private static final Logger LOG = LoggerFactory.getLogger(LostEntries.class);
 
-    /** A run must have so many rejections, and last for an election timeout. */
+    /** A follower is reported when its run has this many rejections and has lasted for an election timeout. */
     private static final int REJECTIONS = 10;
 
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -42,7 +42,7 @@ public final class LostEntries {
     private final RaftMetrics metrics;
     private final long electionTimeoutNanos;
 
-    /** By follower. Usually empty. */
+    /** The current run of rejections of each follower, by server id. Usually empty. */
     private final Map<Long, Run> runs = new ConcurrentHashMap<>();
 
     public LostEntries(Raft raft, RaftMetrics metrics) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>a leader, while a majority is idle in the same state, and the hosts of all other members are silent.
  * </ul>
  *
- * <p>The node wakes when a heartbeat says anything else or stays away, so no message has to arrive to wake it. The core
+ * <p>The node wakes when a heartbeat says anything else or is missing, so no message has to arrive to wake it. The core
  * then receives the messages that the last heartbeats stood for, and continues as if it had never quiesced. These are
  * messages that the peers could have sent. They belong to round 0, so they confirm no read and extend no lease.
  */

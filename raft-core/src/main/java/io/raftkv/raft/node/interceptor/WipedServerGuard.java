@@ -47,10 +47,11 @@ import org.slf4j.LoggerFactory;
  * and was never connected to this server while it took part. To exclude it, wait until every member has entries
  * before the cluster stores anything important.
  *
- * <p>If a majority loses its disks while the others are down, nobody objects, and it bootstraps the cluster a second time. Both
- * logs then have different entries with the same index and term, which Raft would take for equal (P 5.3). So each server that
- * bootstraps draws a nonce, and servers pass on all that they know. Any two majorities of the same voters share a member, whose two
- * nonces keep them apart. A hash of the initial voters is passed on like a nonce, for a second bootstrap with other voters.
+ * <p>If a majority loses its disks while the others are down, no running member remembers these servers, and they bootstrap the
+ * cluster a second time. Both logs then have different entries with the same index and term, which Raft would take for equal
+ * (P 5.3). So each server that bootstraps generates a random nonce, and servers pass on all nonces that they know. Any two
+ * majorities of the same voters share a member, whose two nonces distinguish the two clusters. A hash of the initial voters is
+ * passed on like a nonce, for a second bootstrap with other voters.
  */
 public final class WipedServerGuard implements Transport.Introductions {
 
@@ -94,7 +95,7 @@ public final class WipedServerGuard implements Transport.Introductions {
     private long remindEvery = FIRST_REMINDER_NANOS;
 
     /**
-     * Decides for a server with this configuration. A server that has data may take part at once, and so may every
+     * Creates the guard for a server with this configuration. A server that has data may take part at once, and so may every
      * server whose transport does not introduce it to others.
      *
      * @param status the latest status of this server
@@ -260,7 +261,7 @@ public final class WipedServerGuard implements Transport.Introductions {
         return participants.nonces();
     }
 
-    /** A server that still waits does not know its cluster yet. It hears the nonces when it introduces itself again. */
+    /** Stores a peer's nonces. A server still waiting to take part does not know its cluster, and gets them again later. */
     @Override
     public void hearNonces(Map<Long, Long> nonces) {
         boolean isNews = !nonces().keySet().containsAll(nonces.keySet());
@@ -269,7 +270,7 @@ public final class WipedServerGuard implements Transport.Introductions {
         }
     }
 
-    /** Another nonce for this server's own id proves that it has created the peer's cluster, too, with another disk. */
+    /** A different nonce for this server's id proves that it has also bootstrapped the peer's cluster, with another disk. */
     @Override
     public void hearConflict(long peer, Map<Long, Long> theirs) {
         Long own = nonces().get(self);
@@ -279,8 +280,8 @@ public final class WipedServerGuard implements Transport.Introductions {
     }
 
     /**
-     * As the only voter here, this server would acknowledge writes that the other cluster lacks. One of several voters keeps
-     * running, because neither side can tell which is the original.
+     * The cluster was bootstrapped twice. A sole voter stops, because it would acknowledge writes that the other cluster lacks.
+     * One of several voters keeps running, because neither cluster can tell which is the original.
      */
     @Override
     public void hearOfDuplicate(long peer) {
@@ -356,7 +357,7 @@ public final class WipedServerGuard implements Transport.Introductions {
                 return;
             }
             isDecided = true;
-            // Beside a voter with entries, this server is late or was added, and the cluster exists already.
+            // If another voter has entries, the cluster exists already: this server started late or was added.
             var voters = configuration.voters();
             bootstraps = voters.contains(self) && majorityHasEmptyLog() && count(voters, Answer.NEW_HERE) == 0;
         }

@@ -1,4 +1,4 @@
-/** What drops, delays or adds messages and ticks around the core. {@code Interceptors} lists them in order. */
+/** The classes that drop, delay or add messages and ticks around the core. {@code Interceptors} lists them in order. */
 @Internal
 package io.raftkv.raft.node.interceptor;
 

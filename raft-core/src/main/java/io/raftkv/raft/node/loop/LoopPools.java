@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  */
 public final class LoopPools {
 
-    /** With two, a loop that takes long does not stop its pool. */
+    /** Threads per pool. At least two, so that one slow loop does not block its pool. */
     private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private static final long KEEP_SECONDS = 30;
@@ -43,7 +43,7 @@ public final class LoopPools {
 
     /** The queue needs no limit, because a loop waits in it at most a few times. */
     private Executor newPool(String name) {
-        if (name.equals(Listeners.LOOP)) { // any number of them may block
+        if (name.equals(Listeners.LOOP)) { // a virtual thread for each turn, because any number of listeners may block
             return Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name(threadPrefix + name).factory());
         }

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the stack of a node's loop that stands still: in an action that depends on a future, while it waits for one, or
- * for much longer in the state machine. One thread looks at all nodes of the process. It counts its own
- * looks and not the time, so a process that was suspended is not accused.
+ * Logs the stack trace of a node's loop that is stalled: in a callback of a future, waiting for a future, or, after a much longer
+ * time, in the state machine. One thread polls all nodes of the process. It counts its polls instead of measuring time, so
+ * suspending the process causes no false report.
  */
 final class StallDetector {
     private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
@@ -28,13 +28,13 @@ final class StallDetector {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
-    /** A turn that this many looks have seen has lasted for two seconds at least. */
+    /** After how many polls a turn that is blocked in a future is reported. It has then lasted at least two seconds. */
     static final int LOOKS = 3;
 
-    /** The same for ten seconds. A large batch of commands may well take two. */
+    /** After how many polls (ten seconds) a turn that applies commands is reported. A large batch may well take two seconds. */
     static final int LOOKS_IN_APPLY = 11;
 
-    /** The same for a minute, for work on the whole state. */
+    /** After how many polls (one minute) any other turn is reported. Such a turn may be working on the whole state. */
     static final int LOOKS_IN_OTHER_WORK = 61;
 
     private static final String BLOCKED =
@@ -47,7 +47,7 @@ final class StallDetector {
     private static final String SLOW_WORK = "a node has spent a minute on one step, which is normal only for the"
             + " snapshot of a large state; otherwise, see in the stack what it waits for";
 
-    /** For the loops of this process. */
+    /** The detector for all loops of this process. */
     static final StallDetector ALL = new StallDetector(
             stalls -> Thread.ofPlatform().name("raft-stalls").daemon().start(stalls::run),
             stall -> LOG.warn(stall.getMessage(), stall));
@@ -62,7 +62,7 @@ final class StallDetector {
         }
     }
 
-    /** A turn, and how many looks have seen it. */
+    /** A turn of a loop, and how many polls have found it running. */
     private record Seen(long turn, int looks, boolean isReported) {}
 
     private final Consumer<StallDetector> starter;
@@ -126,7 +126,7 @@ final class StallDetector {
         return loop.name.substring(loop.name.lastIndexOf('/') + 1);
     }
 
-    /** Null while the work may still be normal. */
+    /** The warning for a turn with this stack; null while its duration may still be normal. */
     private static @Nullable String describe(String kind, StackTraceElement[] stack, int looks) {
         if (!kind.equals(SNAPSHOTS)
                 && Stream.of(stack)

@@ -27,7 +27,7 @@ public abstract sealed class SystemLoop implements Loop permits ThreadLoop, Pool
      */
     private static final long AFTER_FAULT_NANOS = 1_000_000_000;
 
-    /** How many turns another thread takes one after the other before it returns to its own work. */
+    /** How many consecutive turns a caller of {@link #takeTurn} runs at most before it returns to its own work. */
     private static final int MAX_TURNS = 2;
 
     final String name;
@@ -40,7 +40,7 @@ public abstract sealed class SystemLoop implements Loop permits ThreadLoop, Pool
     /** Whether there is new work. The thread that sets this flag starts a turn, unless one is running. */
     final AtomicBoolean woken = new AtomicBoolean();
 
-    /** The event loop that has promised to run the body, null if none. */
+    /** The Netty event loop that has queued a task to run the body; null if there is none. */
     private final AtomicReference<@Nullable EventExecutor> promisedBy = new AtomicReference<>();
 
     /** When the body must run again, as of the last turn. */
@@ -110,7 +110,7 @@ public abstract sealed class SystemLoop implements Loop permits ThreadLoop, Pool
         }
         EventExecutor here = ThreadExecutorMap.currentExecutor();
         if (here == null || !promisedBy.compareAndSet(null, here)) {
-            wake(); // another event loop may be busy for long before it keeps its promise
+            wake(); // do not rely on another event loop's queued task, which may be delayed for long
             return;
         }
         try {

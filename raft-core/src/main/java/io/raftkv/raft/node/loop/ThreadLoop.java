@@ -35,7 +35,7 @@ public final class ThreadLoop extends SystemLoop {
     @Override
     void followDeadline() {
         if (deadline < sleepsUntil) {
-            LockSupport.unpark(thread); // it would sleep too long
+            LockSupport.unpark(thread); // the loop's thread would sleep past the new deadline
         }
     }
 
@@ -56,7 +56,7 @@ public final class ThreadLoop extends SystemLoop {
             long until = deadline;
             sleepsUntil = until;
             if (deadline < until) {
-                continue; // another thread took a turn before it could see how long this one sleeps
+                continue; // another thread set an earlier deadline before it could see the new sleepsUntil
             }
             if (until == LoopBody.WHEN_WOKEN) {
                 LockSupport.park(this);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * waiting writers and readers. It also installs received snapshots.
  *
  * <p>The queue is bounded in bytes, so a slow state machine does not exhaust the memory: the consensus loop asks
- * whether there is room before it hands over a batch.
+ * whether the queue has capacity before it hands over a batch.
  */
 public final class Applier<R> implements LoopBody, GrantedReads, Listeners.ApplyProgress {
 
@@ -50,7 +50,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
 
     private final ConcurrentLinkedQueue<Job<R>> jobs = new ConcurrentLinkedQueue<>();
 
-    /** Reads that wait, in order of arrival. This loop serves them and the consensus loop fails them; the first wins. */
+    /** Waiting reads, in order of arrival. This loop serves them, unless the consensus loop times them out first. */
     private final ConcurrentLinkedQueue<Readers> readers = new ConcurrentLinkedQueue<>();
 
     private final StateMachine<R> stateMachine;
@@ -111,7 +111,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         return unappliedBytes.get() <= maxBytesAhead;
     }
 
-    /** Runs {@code onRoom} after the next batch, whether or not room is short. */
+    /** Runs {@code onRoom} after the next batch, even if the queue is not full. */
     @Override
     public void reportNextBatch() {
         isAwaited = true;
@@ -130,13 +130,16 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         loop.wake();
     }
 
-    /** Checks the result, because commands that were applied to the old state would make this server differ silently. */
+    /**
+     * Installs a snapshot and checks that the state machine has reached its index. If later commands were applied to the old
+     * state, this server would silently diverge.
+     */
     public static void install(StateMachine<?> stateMachine, long lastIncludedIndex) {
         stateMachine.install(lastIncludedIndex);
         if (stateMachine.appliedIndex() >= lastIncludedIndex) {
             return;
         }
-        stateMachine.persist(); // it may know its applied index only at the start
+        stateMachine.persist(); // some state machines update appliedIndex() only at startup, so check durableIndex()
         long reached = stateMachine.durableIndex();
         if (reached < lastIncludedIndex) {
             throw StorageException.lostData("the state machine was to install a snapshot up to entry "
@@ -267,12 +270,12 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
             boolean ready = next.readIndex() <= appliedIndex;
             if (ready) {
                 next.reads().forEach(read -> read.answer().complete(next.readIndex()));
-                forget(next); // only now, so that the others time out if one of their questions blocks
+                forget(next); // removed last, so that the remaining reads can still time out if one query blocks
             }
         }
     }
 
-    /** Fails the reads whose time is up. The consensus loop calls it, because the state machine may block this one. */
+    /** Fails the reads whose time is up. The consensus loop calls it, because the state machine may block the applier. */
     @Override
     public void expireReaders(long now) {
         for (Readers next : readers) {

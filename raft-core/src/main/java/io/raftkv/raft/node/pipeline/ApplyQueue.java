@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands committed entries to the applier in order, each once. It takes them from memory, or from disk if they are no
- * longer in memory, as after a restart. It never hands over more than the applier has room for, so a slow state machine
+ * longer in memory, as after a restart. It never hands over more than the applier can queue, so a slow state machine
  * does not exhaust the memory.
  */
 final class ApplyQueue<R> {
@@ -73,7 +73,7 @@ final class ApplyQueue<R> {
             Applier.install(stateMachine, logStart);
         } catch (StorageException failed) {
             if (failed.isLostData() || failed.getClass() != StorageException.class) {
-                throw failed; // it has its own advice
+                throw failed; // its message already tells the operator what to do
             }
             throw new StorageException(
                     "the state ends at entry " + appliedIndex + ", the log begins after entry " + logStart
@@ -86,7 +86,7 @@ final class ApplyQueue<R> {
 
     /**
      * The same configuration with a larger cache. The core's cache also holds uncommitted entries, and this server's
-     * disk may lag behind the other servers' by as much again. With room for both, committed entries are still in
+     * disk may lag behind the other servers' by as much again. With capacity for both, committed entries are still in
      * memory when this server's disk has them and they can be applied. A small cache is at most doubled.
      */
     static RaftConfig withCacheForUnapplied(RaftConfig config) {
@@ -99,7 +99,7 @@ final class ApplyQueue<R> {
                 windows.cacheBytes() + Math.min(windows.cacheBytes(), windows.maxUncommittedBytes())));
     }
 
-    /** Hands over the new entries up to {@code applicableIndex}, as far as the applier has room. */
+    /** Hands over the new entries up to {@code applicableIndex}, as far as the applier's queue has capacity. */
     void handOver(long applicableIndex, ClientRequests<R> requests) {
         while (handedOver < applicableIndex && !installing && !fetching && applier.takesMore()) {
             if (log.isInMemory(handedOver + 1)) {

@@ -19,7 +19,7 @@ final class DirectFsync implements LogFsync {
 
     private static final long WARN_EVERY_NANOS = 10_000_000_000L;
 
-    /** Operators know the warning under the log writer's name. */
+    /** Uses the logger of {@code LogWriter}, because operators know the warning under that name. */
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
 
     private final RaftStorage storage;

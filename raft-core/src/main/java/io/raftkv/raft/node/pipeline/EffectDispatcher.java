@@ -16,7 +16,10 @@ import java.util.List;
  */
 final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.Listener {
 
-    /** The stages report to this object, so they are created after it. */
+    /**
+     * Gives access to the stages. They report to this object, so they are created after it and cannot be passed to its
+     * constructor.
+     */
     private final Pipeline<R> parts;
 
     /** The highest commit index that the core has reported. Entries up to here may be applied. */

@@ -7,14 +7,20 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What other threads have queued for the next turn of the {@link ConsensusLoop}. Any thread may add; only that loop takes. */
+/**
+ * The messages and results that other threads have queued for the next turn of the {@link ConsensusLoop}. Any thread may add to
+ * the queues; only that loop removes from them.
+ */
 final class Inbox {
     private final Loop loop;
 
-    /** From peers; what does not fit is dropped. Clients have another queue, so a flood of requests cannot crowd out responses. */
+    /**
+     * Messages from peers, dropped if the queue is full. Clients have another queue, so a flood of requests cannot crowd out
+     * responses.
+     */
     private final ArrayBlockingQueue<Message> messages = new ArrayBlockingQueue<>(16 * 1024);
 
-    /** From this node's other loops. Bounded by the work that the consensus loop has given them. */
+    /** Results from this node's other loops. Bounded by the work that the consensus loop has given them. */
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
 
     Inbox(Loop loop) {

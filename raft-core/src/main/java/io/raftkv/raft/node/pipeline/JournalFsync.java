@@ -56,7 +56,7 @@ final class JournalFsync implements LogFsync {
         });
     }
 
-    /** The fsyncs of the journal belong to no single node. */
+    /** Always 0, because the fsyncs of the shared journal cannot be attributed to one node. */
     @Override
     public long fsyncNanos() {
         return 0;
@@ -72,7 +72,10 @@ final class JournalFsync implements LogFsync {
         }
     }
 
-    /** A damaged log must never be used again, so the journal need not keep its entries, and the other groups go on. */
+    /**
+     * Marks the log as unusable if the failure shows that it is damaged, and returns whether it did so. A damaged log must never
+     * be used again, so the journal need not keep its entries, and the other groups keep running.
+     */
     private boolean isGivenUp(RuntimeException failure) {
         if (!(failure instanceof StorageException ofStorage && ofStorage.isLostData())) {
             return false;

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides how much of the log is kept for followers after the state machine has made its state durable (P 7). Entries
- * that a follower still needs to catch up after a snapshot are kept until the log takes too much room. On a full disk
+ * that a follower still needs to catch up after a snapshot are kept until the log takes too much disk space. On a full disk
  * none are kept, and followers that lag behind receive a snapshot.
  */
 record LogCompaction(RaftNodeConfig config, Raft raft, RaftStorage storage, DiskSpace space, Consumer<Input> step) {

@@ -32,6 +32,9 @@ interface LogFsync {
      */
     default void start(Runnable wakeNode, Consumer<Runnable> syncStorage) {}
 
-    /** Called when all loops that write have stopped. The storage alone has all durable entries afterwards. */
+    /**
+     * Called when all loops that write have stopped. Afterwards, the node's own storage holds all durable entries, without the
+     * journal.
+     */
     default void close() {}
 }

@@ -85,8 +85,8 @@ final class LogWriter implements LoopBody {
     private final ConcurrentLinkedQueue<Job> queue = new ConcurrentLinkedQueue<>();
 
     /**
-     * Separate from the queue, because these entries are durable already and the state machine must not wait for later
-     * writes.
+     * The pending read of entries to apply. It bypasses the queue, because these entries are durable already and the state
+     * machine must not wait for later writes.
      */
     private final AtomicReference<@Nullable ReadToApply> readToApply = new AtomicReference<>();
 
@@ -142,7 +142,7 @@ final class LogWriter implements LoopBody {
         }
     }
 
-    /** Any thread may call it, but only the consensus loop with a {@link Job.Write}. */
+    /** Queues a job. Only the consensus loop may submit a {@link Job.Write}; any thread may submit other jobs. */
     void submit(Job job) {
         queue.add(job);
         loop.wake();
@@ -198,7 +198,10 @@ final class LogWriter implements LoopBody {
         return watchesSpace ? now + CHECK_SPACE_EVERY_NANOS : WHEN_WOKEN;
     }
 
-    /** Sends to peers first, because their messages need nothing else from this server. */
+    /**
+     * Sends the messages that waited for the fsync. Messages to peers are sent first, because they need no further work on this
+     * server.
+     */
     private void acknowledge(List<Job.Write> durable) {
         var toSelf = new ArrayList<Message>();
         for (Job.Write write : durable) {

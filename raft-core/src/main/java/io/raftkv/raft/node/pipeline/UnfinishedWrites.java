@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class UnfinishedWrites {
 
     /**
-     * With this many unfinished writes, only the latest response to each server is kept. A working disk never has so
+     * Once this many writes are unfinished, only the latest response to each server is kept. A working disk never has so
      * many.
      */
     private static final int MAX_BEFORE_ANSWERS_WAIT = 512;
@@ -36,8 +36,8 @@ final class UnfinishedWrites {
     private final ArrayDeque<Unfinished> unfinished = new ArrayDeque<>();
 
     /**
-     * The first index of each write that no later write undercuts, ascending. Its first element is therefore the lowest
-     * of all, which is needed in every turn and must not require a search, however long the queue is.
+     * A sliding-window minimum: the first index of each unfinished write, omitted if a later write has a lower one. The head is
+     * therefore the lowest index of all, which is needed in every turn and must not require a search, however long the queue is.
      */
     private final ArrayDeque<Long> lowest = new ArrayDeque<>();
 

@@ -102,7 +102,7 @@ public final class ClientRequests<R> {
                 "more than " + config.maxPendingRequests() + " requests are waiting on this server; try again later");
     }
 
-    /** Takes the requests that have arrived since the last turn. Refuses writes if the disk has no room for them. */
+    /** Takes the requests that have arrived since the last turn. Refuses writes if the disk has no free space for them. */
     public void takeArrivals(long now, DiskSpace space) {
         arrivals.drainTo(drained);
         for (Arrival<R> arrival : drained) {
@@ -203,7 +203,7 @@ public final class ClientRequests<R> {
         return entry.type() == EntryType.COMMAND ? proposals.remove(entry.proposal()) : null;
     }
 
-    /** All entries up to one of this term were passed to {@link #committed}, or replaced by a snapshot. */
+    /** Called when all entries up to an entry of {@code term} have been passed to {@link #committed}, or replaced by a snapshot. */
     public void commitTerm(long term) {
         proposals.commitTerm(term);
     }

@@ -4,7 +4,7 @@ import io.raftkv.raft.node.RequestObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The future of a request. It carries the request's observer, so the queues need no place for one. */
+/** The future of a request. It carries the request's observer, so the queues need not store it separately. */
 public final class ObservedAnswer<T> extends CompletableFuture<T> {
 
     private final RequestObserver observer;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingProposals<R> {
 
-    /** {@code term} is the one in which it was last sent; 0 before that. */
+    /** A waiting proposal. {@code term} is the term in which it was last sent; 0 if it has not been sent yet. */
     private record Pending<R>(ByteBuffer payload, CompletableFuture<R> answer, long deadline, long term) {}
 
     /** Proposals that may be in a leader's log, by number, which is the order in which they were sent. */
@@ -145,7 +145,7 @@ final class PendingProposals<R> {
 
     /**
      * The proposal was refused, so it is in no log and never will be. It waits for another leader, or fails with
-     * {@code noRoom} if the leader has no room for it.
+     * {@code noRoom} if the leader has no capacity for it.
      */
     void refuse(long number, Refusal refusal, long now, Function<ByteBuffer, RaftException> noRoom) {
         Pending<R> refused = handed.remove(number);
@@ -168,7 +168,7 @@ final class PendingProposals<R> {
         retryAt = Long.MIN_VALUE;
     }
 
-    /** The leader that the proposals were sent to no longer leads, and no successor is in sight. */
+    /** Fails all sent proposals with an unknown outcome. Called when their leader no longer leads and no later term is known. */
     void loseLeader() {
         for (Pending<R> lost : handed.values()) {
             fail(lost, new RaftException.OutcomeUnknown("the leader was lost before it answered the proposal"));
@@ -184,8 +184,8 @@ final class PendingProposals<R> {
 
     /**
      * An entry of {@code term} is committed, and the proposals in the log before it were {@linkplain #remove removed}. The
-     * others that were sent in an earlier term can never be committed: only the leader of that term appends them, and
-     * terms do not decrease along a log (P 5.3). So they are sent again.
+     * remaining proposals that were sent in an earlier term can never be committed: only the leader of that term appends them,
+     * and terms do not decrease along a log (P 5.3). So they are sent again.
      */
     void commitTerm(long term) {
         if (term <= committedTerm) {

@@ -93,7 +93,8 @@ final class IncomingSnapshots {
                 if (!space.hasRoomForManifest()) {
                     throw new StorageException.NoSpace(space.describe());
                 }
-                // Before the real check, because it deletes another snapshot, or resumes this one.
+                // Call receive() before checking the space for the data: it deletes another snapshot, or resumes this
+                // one.
                 current = new Incoming(offer, stateMachine.receive(offer.manifest()));
                 incoming = current;
                 requireRoomFor(current.missingBytes());

@@ -46,8 +46,8 @@ final class OutgoingSnapshot {
     private long acknowledged;
 
     /**
-     * The last offset from which the server has asked for the chunks, by answering an offer or by acknowledging it twice. They
-     * are sent once for that; after that, only when no answer arrives for a while.
+     * The last offset from which the server has asked for the chunks, by answering an offer or by acknowledging it twice. The
+     * chunks are sent once for each such offset, and again only when no answer arrives for a while.
      */
     private long askedAgainFor = -1;
 
@@ -122,7 +122,11 @@ final class OutgoingSnapshot {
         }
     }
 
-    /** The rest is late or lost. A second such answer shows that it is late, and then more offers would only pile up. */
+    /**
+     * Handles a partial acknowledgement that arrives after the snapshot was offered again. The remaining chunks are delayed or
+     * lost. A second such acknowledgement shows that they are delayed, so the next offer is postponed: it would only queue behind
+     * them.
+     */
     private void noteLateProgress(long offset, long now) {
         if (isLate) {
             retryAt = now

@@ -38,7 +38,10 @@ final class OutgoingSnapshots {
     /** A longer time might overflow a deadline. */
     private static final long YEAR_NANOS = Duration.ofDays(365).toNanos();
 
-    /** An attempt to take a snapshot may write much and be in vain, so the pause is this many times as long. */
+    /**
+     * The pause before another attempt to take a snapshot, as a multiple of the last attempt's duration. An attempt may write
+     * much data in vain.
+     */
     private static final long PAUSE_PER_ATTEMPT = 10;
 
     private final StateMachine<?> stateMachine;
@@ -50,7 +53,7 @@ final class OutgoingSnapshots {
 
     private long wantedFrom;
 
-    /** Whether the core has asked since the last attempt. */
+    /** Whether the core has requested a snapshot since the last attempt to take one. */
     private boolean isNewlyWanted;
 
     /** Whether the last attempt had no disk space. */
@@ -108,7 +111,8 @@ final class OutgoingSnapshots {
 
     /** Takes the snapshot that is wanted, unless the latest one reaches far enough. */
     void take(long now) {
-        // The core asks only once, and may have lost interest while the disk was full.
+        // The core requests a snapshot only once, so a retry after a full disk checks whether a follower still needs
+        // it.
         boolean isWanted = isNewlyWanted
                 || listener.status().progress().stream().anyMatch(peer -> peer.state() == PeerProgress.State.SNAPSHOT);
         isNewlyWanted = false;

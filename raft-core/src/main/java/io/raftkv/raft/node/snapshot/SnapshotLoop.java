@@ -158,7 +158,10 @@ public final class SnapshotLoop<R> implements LoopBody {
         return Math.min(Math.min(outgoing.run(now), outgoing.takeAt()), incoming.endIfAbandoned(now));
     }
 
-    /** Does at most one of the two per turn, so that incoming messages do not wait for both. */
+    /**
+     * Takes a snapshot or makes the state durable. Does at most one of these per turn, so that incoming messages do not wait for
+     * both.
+     */
     private void workOnState(long now) {
         if (outgoing.takeAt() <= now) {
             outgoing.take(now);

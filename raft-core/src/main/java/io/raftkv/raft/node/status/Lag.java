@@ -5,7 +5,7 @@ import io.raftkv.raft.core.Message;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how far a server is behind what its cluster has committed. Under load, every server is a little behind, so only
+ * Measures how far a server is behind its cluster's commit index. Under load, every server is a little behind, so only
  * a server that lacks entries for longer than {@link #NORMAL_NANOS} counts. Updated by the consensus loop; any thread may
  * read it.
  */

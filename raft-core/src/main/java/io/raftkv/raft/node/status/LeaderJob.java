@@ -22,7 +22,7 @@ public final class LeaderJob implements RaftListener {
             try {
                 job.run(fencingToken);
             } catch (InterruptedException stoppedLeading) {
-                // The usual end.
+                // The job normally ends this way, when the node stops leading.
             } catch (RuntimeException e) {
                 LOG.error(
                         "the leader's job failed, and runs again only under the next leader term={}", fencingToken, e);

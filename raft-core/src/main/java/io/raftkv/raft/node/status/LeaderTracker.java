@@ -27,7 +27,7 @@ public final class LeaderTracker {
 
     /** How the leader has changed since the last turn. */
     public enum Change {
-        /** Not at all. */
+        /** The leader and the term are unchanged. */
         SAME,
         /** There was no leader, and now there is one or a new term. */
         FOUND,
@@ -37,11 +37,11 @@ public final class LeaderTracker {
 
     /** Why the leader was lost, as far as this server can tell. */
     public enum Loss {
-        /** It fell silent, or was this server and stepped down. Nobody is known to stand for election. */
+        /** The leader fell silent, or this server was the leader and stepped down. No election in a later term is known. */
         SAME_TERM,
         /** A later term has begun, as in a transfer of the leadership. */
         LATER_TERM,
-        /** It was another server, which is no member any more, and a later term has begun. */
+        /** The leader was another server that is no longer a member, and a later term has begun. */
         REMOVED_ITSELF
     }
 
@@ -64,7 +64,7 @@ public final class LeaderTracker {
         return change;
     }
 
-    /** Valid after {@link Change#LOST}. */
+    /** Why the leader was lost. Valid after {@link Change#LOST}. */
     public Loss loss() {
         return loss;
     }

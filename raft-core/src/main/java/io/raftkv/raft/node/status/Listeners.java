@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** Finds the events of a node after each turn of its consensus loop, and queues them for each {@link RaftListener}. */
 public final class Listeners {
-    /** How far the state machine has come. */
+    /** How far the state machine has applied the log. */
     public interface ApplyProgress {
         long appliedIndex();
 
@@ -46,7 +46,7 @@ public final class Listeners {
         this.applier = applier;
     }
 
-    /** Any thread may call it. The listener hears of the next turn. */
+    /** Adds a listener, which receives its first event after the next turn. Any thread may call it. */
     public synchronized void add(RaftListener listener) {
         if (!isClosed) {
             var subscription = new Subscription(listener);
@@ -63,7 +63,7 @@ public final class Listeners {
         }
     }
 
-    /** All entries of earlier leaders stand before the first one of this leader's term. */
+    /** Whether this node leads and has applied an entry of its own term. All entries of earlier leaders precede that entry. */
     private boolean isReadyToLead() {
         if (raft.isLeader() && readyTerm != raft.currentTerm()) {
             applier.reportNextBatch(); // first, or a batch that ends just now would cause no further turn
@@ -81,7 +81,7 @@ public final class Listeners {
         subscriptions.forEach(Subscription::close);
     }
 
-    /** One listener, what it knows, and the loop that calls it. */
+    /** One listener, the state last reported to it, and the loop that calls it. */
     private final class Subscription implements LoopBody {
         private final RaftListener listener;
         private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
@@ -89,7 +89,7 @@ public final class Listeners {
 
         private @Nullable RaftStatus toldStatus;
 
-        /** 0 unless the listener was told that this node leads. */
+        /** The fencing token last passed to the listener; 0 unless the listener was told that this node leads. */
         private long toldToken;
 
         private boolean toldRemoval;

@@ -45,10 +45,10 @@ public final class RaftMetrics {
     private final Counter snapshotsInstalled;
     private final Counter lossesReported;
 
-    /** False if another running node has registered them, because a registry keeps the first gauge of each name. */
+    /** False if another running node has registered the gauges, because a registry keeps the first gauge of each name. */
     private final boolean ownsGauges;
 
-    /** By peer; see {@code LostEntries}. */
+    /** The number of acknowledged entries that each peer has lost; see {@code LostEntries}. */
     private final Map<Long, Long> lostEntries = new ConcurrentHashMap<>();
 
     private final List<Meter> gauges = new ArrayList<>();
@@ -184,7 +184,7 @@ public final class RaftMetrics {
                 .register(registry));
     }
 
-    /** The gauges of a closed node would hide those of its successor. */
+    /** Unregisters the gauges. Otherwise they would hide the gauges of the next node that uses the same registry. */
     public void removeGauges() {
         if (ownsGauges) {
             gauges.forEach(registry::remove);

@@ -11,9 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Knows which servers were removed from the cluster, and whether this server is one of them (D 4.2.2).
  *
- * <p>A server was removed if a committed configuration has it and a later one does not. It is not enough that one lacks
- * it: a new server that catches up sees those from before it was added. The configuration that a server was started with
- * does not count either, because it may be later than those in its log. An id that is used again, against the rules, may
+ * <p>A server was removed if a committed configuration has it and a later one does not. Absence from one configuration is not
+ * enough: a new server that catches up sees configurations from before it was added. The configuration that a server was started
+ * with does not count either, because it may be later than those in its log. An id that is used again, against the rules, may
  * count as removed until its server has caught up.
  *
  * <p>The leader sends nothing to a removed server after one last heartbeat. If that is lost, the server learns of its
@@ -65,7 +65,7 @@ public final class Removals {
     boolean includesSelf() {
         if (isRefusedByPeer && raft.leader() != 0) {
             isRefusedByPeer =
-                    false; // one peer cannot stop a server that has a leader; if it is right, it says so again
+                    false; // ignore the refusal while there is a leader; a peer that is right will repeat it
         }
         boolean wasRemoved = isRemoved;
         isRemoved = isRefusedByPeer

@@ -82,7 +82,7 @@ public final class StatusPublisher {
                 raft.progress());
     }
 
-    /** A node that has stopped does not lead, and follows nobody. */
+    /** The status of a stopped node, which neither leads nor knows a leader. */
     private static RaftStatus afterStop(RaftStatus status) {
         return new RaftStatus(
                 status.self(),

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class CrashDrill {
 
     /**
-     * What a drill has found.
+     * The result of a scenario test.
      *
      * @param operations the disk operations after which the server has crashed, with {@code N} for the numbers in their paths
      * @param restarts how often the server has restarted
@@ -51,7 +51,7 @@ public final class CrashDrill {
     /** Long enough to finish what a crash has interrupted, and too short for an election. */
     private static final Duration TIME_TO_START = Duration.ofMillis(300);
 
-    /** Half of the commands that can be committed. With fewer, the drill has not reached its procedures. */
+    /** Half of the commands that can be committed. With fewer, the test has not reached its procedures. */
     private static final int FEWEST_COMMITTED = 80;
 
     private final boolean isHosted;
@@ -79,7 +79,7 @@ public final class CrashDrill {
     }
 
     /**
-     * Carries out the drill of a seed, which restarts a server a few thousand times.
+     * Runs the scenario test for a seed, which restarts a server a few thousand times.
      *
      * @param isHosted whether the servers run on a {@code RaftHost}, with a journal
      */

@@ -87,7 +87,7 @@ public sealed interface Fault {
     /** Every force takes this long. */
     record DiskSlow(Target target, Duration perForce) implements Fault {}
 
-    /** The disk has room for only this many more bytes. */
+    /** The disk has space for only this many more bytes. */
     record DiskFull(Target target, long roomBytes) implements Fault {}
 
     /**
@@ -184,11 +184,11 @@ public sealed interface Fault {
 
         /** How the clients misbehave. */
         public enum Kind {
-            /** They read responses and send requests very slowly. */
+            /** The clients read responses and send requests very slowly. */
             SLOW,
-            /** They begin many calls, and then neither read nor write. */
+            /** The clients begin many calls, and then neither read nor write. */
             SUSPENDED,
-            /** They make hundreds of large calls at the same time. */
+            /** The clients make hundreds of large calls at the same time. */
             GREEDY;
 
             @Override

@@ -188,7 +188,7 @@ public final class SimulatedDisk implements Disk {
         bytesPerSecond = newBytesPerSecond;
     }
 
-    /** From now on, the disk has room for only this many more bytes. A larger write fails after filling the disk. */
+    /** From now on, the disk has space for only this many more bytes. A larger write fails after filling the disk. */
     public void leaveRoomFor(long bytes) {
         capacityBytes = Math.addExact(files.bytes(), bytes);
     }

@@ -78,7 +78,7 @@ public final class World {
         this(observer, true);
     }
 
-    /** The same, but unless it {@code isChecked}, servers go on after a broken guarantee or a second vote. */
+    /** If {@code isChecked} is false, the servers keep running after a broken guarantee or a second vote. */
     World(Consumer<Step> observer, boolean isChecked) {
         this.observer = observer;
         this.isChecked = isChecked;

@@ -82,7 +82,7 @@ public final class Explorer {
                 .collect(Collectors.joining("."));
     }
 
-    /** Without {@code String.split}, which would add all of the regular expressions to the page. */
+    /** Parses actions separated by dots. Avoids {@code String.split}, which would add all of the regular expressions to the page. */
     private static List<Action> parse(String actions) {
         var parsed = new ArrayList<Action>();
         int begin = 0;

@@ -14,7 +14,7 @@ final class Lifelines {
     private static final int WIDE_COLUMN = 7;
     private static final int NARROW_COLUMN = 5;
 
-    /** With more servers than this, columns are narrow, to leave room for the text. */
+    /** With more servers than this, columns are narrow, to leave space for the text. */
     private static final int SERVERS_IN_WIDE_COLUMNS = 4;
 
     private static final char DOWN = '·';

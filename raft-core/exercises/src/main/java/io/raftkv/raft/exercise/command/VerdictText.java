@@ -71,14 +71,14 @@ final class VerdictText {
         return text.printableLines();
     }
 
-    /** Everything else that the student needs to find the mistake. */
+    /** Everything else that the student needs to find the bug. */
     static List<String> of(Explanation explanation, Folder folder) {
         var text = new VerdictText(folder);
         text.addExplanation(explanation);
         return text.printableLines();
     }
 
-    /** What the mistake does to a cluster. */
+    /** What the bug does to a cluster. */
     static List<String> of(Inquiry.Harm harm, Folder folder) {
         var text = new VerdictText(folder);
         text.lines.add("");

@@ -92,7 +92,7 @@ public final class Course {
             List.of(),
             true);
 
-    /** The planted mistake about votes is also in the pre-vote, which the student does not know yet. */
+    /** The injected bug about votes is also in the pre-vote, which the student does not know yet. */
     private static final Replacement COMPARES_TERMS_ONLY = Replacement.ofCore(
             "core.LogPosition",
             "term > other.term || (term == other.term && index >= other.index)",

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param title what the student achieves
  * @param sheet the text for the student, in Markdown
  * @param tasks the methods to write; none if there is a bug to find
- * @param bug the changes that plant the bug; none if there are methods to write
+ * @param bug the changes that inject the bug; none if there are methods to write
  * @param hints from a gentle one to a strong one
  * @param exam how a solution is checked
  */

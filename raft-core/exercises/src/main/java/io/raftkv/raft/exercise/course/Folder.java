@@ -172,7 +172,7 @@ public record Folder(Path path, Exercise exercise) {
         return count;
     }
 
-    /** Without the copies that editors and file managers leave, whose names are not those of classes. */
+    /** The source files, without the copies that editors and file managers leave, whose names are not those of classes. */
     private List<Path> sources() throws IOException {
         try (var files = Files.list(path.resolve(Template.CORE))) {
             // A folder of an earlier release has no sessions.

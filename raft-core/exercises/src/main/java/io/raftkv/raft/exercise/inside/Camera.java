@@ -84,8 +84,8 @@ public final class Camera {
         if (take != null) {
             take.ran(type, number);
         }
-        // The first crash leaves room for describing the state. If the core catches it, each line fails from the second
-        // on.
+        // The first crash leaves enough lines to describe the state. If the core catches it, each line fails from the
+        // second on.
         if (++linesInStep == MAX_LINES || linesInStep >= 2 * MAX_LINES) {
             // The count may run out some calls below the loop.
             throw new Crash("it never finishes a step; look for an endless loop" + placeOf(new Throwable(), 6));
@@ -206,7 +206,7 @@ public final class Camera {
         }
     }
 
-    /** Otherwise the next step would fail, in code that the student has not written. */
+    /** Throws if the core's role is null. Otherwise the next step would fail, in code that the student has not written. */
     private static void requireRole(Raft raft) {
         try {
             raft.leader();

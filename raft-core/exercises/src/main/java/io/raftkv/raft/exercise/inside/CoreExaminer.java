@@ -116,7 +116,7 @@ public final class CoreExaminer implements Examiner {
         return new Failure(Optional.of(trial), symptom, "", what);
     }
 
-    /** These tests need nothing of JUnit, whose start would take longer than all of them. */
+    /** Runs a test by reflection. These tests do not need JUnit, whose startup would take longer than all of them. */
     private static void test(Trial.Test test) throws ReflectiveOperationException {
         Class<?> type = Class.forName(Raft.class.getPackageName() + "." + test.type());
         var constructor = type.getDeclaredConstructor();

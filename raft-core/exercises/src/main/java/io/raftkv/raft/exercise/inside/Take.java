@@ -72,7 +72,7 @@ final class Take implements Examiner.Film {
         this.lead = lead;
     }
 
-    // What the camera sees.
+    // Records a source line that {@link Camera} has seen run.
 
     void ran(String type, int number) {
         var line = new Line(type, number);

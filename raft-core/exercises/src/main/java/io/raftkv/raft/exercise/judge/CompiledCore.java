@@ -29,7 +29,7 @@ public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
     private static final String INSIDE = "io.raftkv.raft.exercise.inside.";
     private static final String RULE_TESTS = "io.raftkv.raft.exercise.rule-tests.";
 
-    /** Without a class path, so that the project's classes cannot stand in for deleted ones. */
+    /** The compiler's options. They give no class path, so that the project's classes cannot stand in for deleted ones. */
     private static final List<String> OPTIONS =
             List.of("-source", "21", "-target", "21", "-g", "-proc:none", "-nowarn", "-Xlint:none", "-cp", "(none)");
 

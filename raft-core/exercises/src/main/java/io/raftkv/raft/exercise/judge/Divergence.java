@@ -100,7 +100,7 @@ record Divergence(int position, long server, List<String> extra, List<String> mi
                 || withoutHint(correct).equals(sooner);
     }
 
-    /** What the two did differently, in sentences. */
+    /** What the student's core and the correct one did differently, in sentences. */
     List<String> sentences() {
         // When a message leaves is worth saying only if that is the difference.
         boolean isTiming = !Collections.disjoint(withoutTiming(extra), withoutTiming(missing));

@@ -37,7 +37,7 @@ final class Probes {
     private static final String RAFT = "io/raftkv/raft/core/Raft";
     private static final String SERVER = "io/raftkv/raft/world/ModelServer";
 
-    /** Calls that go through the camera, which has a static method of the same name for each. */
+    /** Calls that go through {@code Camera}, which has a static method of the same name for each. */
     private static final List<String> WATCHED =
             List.of(RAFT + ".step", RAFT + ".replicate", SERVER + ".crash", SERVER + ".slowDown");
 
@@ -63,7 +63,7 @@ final class Probes {
         return write(type);
     }
 
-    /** The same class of a student's core, which also reports its lines, boxes and static fields, and prints to the camera. */
+    /** The same class of a student's core, which also reports its lines, boxes and static fields, and prints to {@code Camera}. */
     static byte[] onEachLine(byte[] classFile) {
         ClassNode type = read(classFile);
         String file = type.sourceFile.replace(".java", "");

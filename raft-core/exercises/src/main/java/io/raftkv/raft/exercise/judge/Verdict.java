@@ -7,9 +7,9 @@ public sealed interface Verdict {
 
     /** How a core is wrong. */
     enum Kind {
-        /** It can lose, invent or repeat data, or breaks a rule that prevents that. */
+        /** The core can lose, invent or repeat data, or breaks a rule that prevents that. */
         UNSAFE("unsafe"),
-        /** It stops, or fails to do something that a cluster needs. It may be unsafe as well, but no trial has shown it. */
+        /** The core stops, or fails to do something that a cluster needs. It may be unsafe as well, but no trial has shown it. */
         NO_PROGRESS("makes no progress");
 
         private final String text;
@@ -31,7 +31,7 @@ public sealed interface Verdict {
      */
     record Passed(List<String> costs) implements Verdict {}
 
-    /** It does not compile, or does what a core must not do. Each error begins with a file and a line. */
+    /** The core does not compile, or does what a core must not do. Each error begins with a file and a line. */
     record NotRunnable(List<String> errors) implements Verdict {}
 
     /** A trial needs a method that the student has not written yet. */

@@ -19,7 +19,7 @@ import java.util.Map;
 
 /**
  * Builds the page: one file that holds the core as JavaScript, the core's source, and the page's own scripts and styles.
- * The core contains the mistakes that the reader can switch on. A core that somebody has changed gets a page, too,
+ * The core contains the injected bugs that the reader can switch on. A core that somebody has changed gets a page, too,
  * however wrong it is.
  */
 public final class PageBuild {
@@ -68,7 +68,7 @@ public final class PageBuild {
         return ExplorerPage.of(core, mistakes.stream().map(PageBuild::view).toList(), recordings, code);
     }
 
-    /** The mistakes that fit the core as it is now. */
+    /** The bugs that can be injected into the core as it is now. */
     List<Mistake> plantable(List<Mistake> mistakes) throws IOException {
         try {
             var unused = new ChangedClasses(project, PlantedCore.changes(project, mistakes));

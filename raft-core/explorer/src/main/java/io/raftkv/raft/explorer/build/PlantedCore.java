@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plants many mistakes in one core, because compiling a core for browsers is slow. The body of each method that a mistake
+ * Injects many bugs into one core, because compiling a core for browsers is slow. The body of each method that a bug
  * changes becomes {@code if (Page.isPlanted(id)) {wrong body} else {correct body}}.
  */
 final class PlantedCore {
@@ -27,9 +27,9 @@ final class PlantedCore {
     private PlantedCore() {}
 
     /**
-     * One change for each file that the mistakes touch.
+     * One change for each file that the injected bugs touch.
      *
-     * @throws IllegalStateException if a mistake does not fit the sources, or changes anything but the bodies of methods
+     * @throws IllegalStateException if a bug does not fit the sources, or changes anything but the bodies of methods
      */
     static List<Replacement> changes(Path project, List<Mistake> mistakes) throws IOException {
         var files = new TreeMap<String, Replacement>();
