@@ -26,7 +26,7 @@ final class EndpointChannel implements AutoCloseable {
     /** The minimum of gRPC for Java. etcd's servers accept 5 s or more by default. */
     private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
-    private static final long LONGEST_PATIENCE_NANOS = Duration.ofMinutes(2).toNanos();
+    private static final long LONGEST_TIMEOUT_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final Endpoint endpoint;
     private final Duration keepAliveTimeout;
@@ -42,7 +42,7 @@ final class EndpointChannel implements AutoCloseable {
      * How long the channel may take to connect. Doubles each time this was not enough, so that a client can connect even
      * to a very slow machine.
      */
-    private long patienceNanos;
+    private long timeoutNanos;
 
     /** When the channel began to connect, in nanoseconds. */
     private long connectingSince;
@@ -65,7 +65,7 @@ final class EndpointChannel implements AutoCloseable {
                 .map(TlsContext::read)
                 .orElse(null);
         this.channel = environment.connect(endpoint, this::open);
-        this.patienceNanos = 2 * config.dialTimeout().toNanos();
+        this.timeoutNanos = 2 * config.dialTimeout().toNanos();
     }
 
     Endpoint endpoint() {
@@ -104,8 +104,8 @@ final class EndpointChannel implements AutoCloseable {
      * endpoint is used again.
      */
     synchronized void giveUpIfStuck(ManagedChannel slow) {
-        if (channel.equals(slow) && environment.clock().nanoTime() - connectingSince >= patienceNanos) {
-            patienceNanos = Math.min(2 * patienceNanos, LONGEST_PATIENCE_NANOS);
+        if (channel.equals(slow) && environment.clock().nanoTime() - connectingSince >= timeoutNanos) {
+            timeoutNanos = Math.min(2 * timeoutNanos, LONGEST_TIMEOUT_NANOS);
             giveUp(slow);
         }
     }

@@ -23,19 +23,19 @@ final class PageSize {
 
     private static final int STEP = 8;
 
-    private final Duration patience;
+    private final Duration timeout;
     private long max;
     private long pairs;
 
     /** Falls after a timeout and recovers slowly, because each further timeout costs much time. */
     private long ceiling;
 
-    /** @param patience how long to repeat the request for a single pair if the server lacks the memory for it */
-    PageSize(long first, long max, Duration patience) {
+    /** @param timeout how long to repeat the request for a single pair if the server lacks the memory for it */
+    PageSize(long first, long max, Duration timeout) {
         this.pairs = first;
         this.max = max;
         this.ceiling = max;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     static long bytes(KeyValue pair) {
@@ -58,7 +58,7 @@ final class PageSize {
             } catch (KvException failure) {
                 if (pairs > 1 && mayBeDueToSize(failure)) {
                     shrinkAfter(failure);
-                } else if (isTooLarge(failure) && waitedNanos < patience.toNanos()) {
+                } else if (isTooLarge(failure) && waitedNanos < timeout.toNanos()) {
                     long delay = backoff.nextNanos();
                     LockSupport.parkNanos(delay);
                     waitedNanos += delay;

@@ -34,8 +34,8 @@ public record TlsConfig(Optional<Path> trustedCa, Optional<Identity> identity, S
     }
 
     /** Trusts servers whose certificates these CAs have signed. */
-    public static TlsConfig trusting(Path authorities) {
-        return new TlsConfig(Optional.of(authorities), Optional.empty(), ServerCheck.ON);
+    public static TlsConfig trusting(Path caCertificates) {
+        return new TlsConfig(Optional.of(caCertificates), Optional.empty(), ServerCheck.ON);
     }
 
     /** The same settings with a certificate for the client. */

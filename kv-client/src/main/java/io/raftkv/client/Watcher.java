@@ -445,7 +445,7 @@ public final class Watcher implements AutoCloseable {
             call.request(1);
             call.sendMessage(request);
             connections.cancelUnlessConnected(channel, call, departure);
-            connections.environment().schedule(patience().toNanos(), () -> {
+            connections.environment().schedule(timeLimit().toNanos(), () -> {
                 if (!hasAnswered) {
                     call.cancel("the watch was not accepted in time", null);
                 }
@@ -455,12 +455,12 @@ public final class Watcher implements AutoCloseable {
         CompletableFuture<GetResult> read(Get get) {
             var server = connections.only(connections.endpoint(position));
             return UnaryCall.start(
-                            server, KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.READ, patience())
+                            server, KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.READ, timeLimit())
                     .thenApply(ResponseMessages::of);
         }
 
         /** Leaves time for another server. */
-        private Duration patience() {
+        private Duration timeLimit() {
             return connections.size() > 1 ? timeout.dividedBy(2) : timeout;
         }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceCheckTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final AtomicInteger questions = new AtomicInteger();
     private final List<String> written = new CopyOnWriteArrayList<>();
@@ -50,7 +50,7 @@ class KeyspaceCheckTest {
     }
 
     private static KvClient client(String keyspace, Endpoint... endpoints) {
-        return new KvClient(new KvClientConfig(List.of(endpoints), PATIENCE, PATIENCE).withKeyspace(keyspace));
+        return new KvClient(new KvClientConfig(List.of(endpoints), TIMEOUT, TIMEOUT).withKeyspace(keyspace));
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** The server renews every lease, and accepts watches, but reports no events. A short lease may be lost, so tests try again. */
 class LockWithASilentWatchTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration SHORT = Duration.ofSeconds(1);
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setClusterId(1).setRevision(5).build();
@@ -54,7 +54,7 @@ class LockWithASilentWatchTest {
             .build()
             .start();
     private final KvClient client =
-            new KvClient(new KvClientConfig(List.of(new Endpoint("127.0.0.1", server.getPort())), PATIENCE, PATIENCE));
+            new KvClient(new KvClientConfig(List.of(new Endpoint("127.0.0.1", server.getPort())), TIMEOUT, TIMEOUT));
 
     LockWithASilentWatchTest() throws IOException {}
 
@@ -85,7 +85,7 @@ class LockWithASilentWatchTest {
 
     @Test
     void waiterNoticesThatTheKeyAheadIsGone() {
-        await().atMost(PATIENCE).ignoreException(UnavailableException.class).until(() -> {
+        await().atMost(TIMEOUT).ignoreException(UnavailableException.class).until(() -> {
             ahead.set(1);
             return client.tryLock("job", SHORT, ChronoUnit.FOREVER.getDuration()) != null;
         });
@@ -97,7 +97,7 @@ class LockWithASilentWatchTest {
 
         client.close();
 
-        assertThat(lock.lost()).succeedsWithin(PATIENCE);
+        assertThat(lock.lost()).succeedsWithin(TIMEOUT);
         assertThat(lock.lossReason()).isEqualTo("the client was closed");
     }
 
@@ -105,7 +105,7 @@ class LockWithASilentWatchTest {
     void endlessTimeoutsDoNotOverflow() throws InterruptedException {
         var forever = ChronoUnit.FOREVER.getDuration();
         try (var patient = new KvClient(new KvClientConfig(client.endpoints(), forever, forever))) {
-            assertThat(patient.tryLock("job", PATIENCE, forever)).isNotNull();
+            assertThat(patient.tryLock("job", TIMEOUT, forever)).isNotNull();
         }
     }
 
@@ -113,11 +113,11 @@ class LockWithASilentWatchTest {
     void interruptedThreadGetsNoLock() {
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> client.lock("job", PATIENCE)).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> client.lock("job", TIMEOUT)).isInstanceOf(InterruptedException.class);
     }
 
     private void assertLostBecause(String reason) {
-        await().atMost(PATIENCE).ignoreException(UnavailableException.class).untilAsserted(() -> {
+        await().atMost(TIMEOUT).ignoreException(UnavailableException.class).untilAsserted(() -> {
             var lock = client.lock("job", SHORT);
             lock.lost().get();
             assertThat(lock.lossReason()).isEqualTo(reason);

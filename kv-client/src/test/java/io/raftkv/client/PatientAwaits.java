@@ -10,10 +10,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class PatientAwaits implements BeforeAllCallback {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Awaitility.setDefaultTimeout(PATIENCE);
+        Awaitility.setDefaultTimeout(TIMEOUT);
     }
 }

@@ -35,8 +35,8 @@ import io.raftkv.server.observe.VersionPage;
 import io.raftkv.server.recovery.ForcedCluster;
 import io.raftkv.server.recovery.StoppedMember;
 import io.raftkv.server.store.rocksdb.RocksStore;
-import io.raftkv.server.upkeep.CertificateExpiry;
-import io.raftkv.server.upkeep.HeapReturn;
+import io.raftkv.server.maintenance.CertificateExpiry;
+import io.raftkv.server.maintenance.HeapReturn;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
@@ -130,7 +130,7 @@ public final class KvServer implements AutoCloseable {
         ForcedCluster.prepare(config, peerClient, waitingPorts::show);
         var bootstrap = new Bootstrap(config, peerClient, waitingPorts::show);
         if (!bootstrap.hasData()) {
-            bootstrap.checkFounder();
+            bootstrap.checkInitialMember();
             // Checked before the peer port is used, because the user may have to choose other ports.
             ClientPorts.check(config);
         }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 final class LivenessCheck {
 
     /** This timeout is longer than any request waits for a leader. */
-    private static final long PATIENCE_NANOS = Duration.ofMinutes(3).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofMinutes(3).toNanos();
 
     private final Supplier<CompletableFuture<?>> request;
     private final LongSupplier clock;
@@ -36,6 +36,6 @@ final class LivenessCheck {
             sentAt = clock.getAsLong();
             last = request.get();
         }
-        return clock.getAsLong() - sentAt < PATIENCE_NANOS;
+        return clock.getAsLong() - sentAt < TIMEOUT_NANOS;
     }
 }

@@ -12,7 +12,7 @@
  *     two implementations</td></tr>
  * <tr><td>{@code mvcc}</td><td>revisions, ranges, transactions, compaction; the records of leases, and the deletion of
  *     their keys</td></tr>
- * <tr><td>{@code rights}</td><td>users, roles, and who may do what</td></tr>
+ * <tr><td>{@code permissions}</td><td>users, roles, and who may do what</td></tr>
  * <tr><td>{@code catalog}</td><td>the list of keyspaces and their replicas</td></tr>
  * <tr><td>{@code state}</td><td>what the log entries change: the state machine, with the records of users,
  *     sessions, members and alarms</td></tr>
@@ -24,7 +24,7 @@
  * <tr><td>{@code members}</td><td>the members, from the bootstrap of a cluster to their removal</td></tr>
  * <tr><td>{@code watch}, {@code lease}, {@code lock}, {@code auth}</td><td>as their names say; {@code auth} is about logins
  *     </td></tr>
- * <tr><td>{@code upkeep}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
+ * <tr><td>{@code maintenance}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
  * <tr><td>{@code budget}</td><td>the limit on the memory that is held for clients</td></tr>
  * <tr><td>{@code keyspace}</td><td>places and moves the replicas of keyspaces</td></tr>
  * <tr><td>{@code backup.restore}, {@code recovery}</td><td>a new cluster or keyspace from a backup, or from the disks of

@@ -73,7 +73,7 @@ class ApplyTest {
     @BeforeEach
     void start() {
         servers = new TestServers(directory);
-        servers.set(new ServerConfig.Upkeep(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+        servers.set(new ServerConfig.Maintenance(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
         servers.form(List.of(first));
         client = TestServers.client(List.of(first));
     }

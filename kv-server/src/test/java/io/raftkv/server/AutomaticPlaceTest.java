@@ -89,16 +89,16 @@ class AutomaticPlaceTest {
         }
         servers.stop(first);
 
-        var newcomers = List.of(start(second, REBUILDING, all), start(third, REBUILDING, all));
+        var joiningMembers = List.of(start(second, REBUILDING, all), start(third, REBUILDING, all));
         awaitReason(second, "start [" + first.peerUrl() + "]");
         awaitReason(third, "start [" + first.peerUrl() + "]");
         assertThat(page(second, "/livez")).isEqualTo("200 ok\n");
         servers.start(first, ClusterStart.AUTO, all);
 
         try (var client = TestServers.client(List.of(second, third))) {
-            for (var newcomer : newcomers) {
-                assertThat(newcomer.server().identity().clusterId()).isEqualTo(cluster);
-                TestServers.awaitRole(client, newcomer.id(), Member.Role.VOTER);
+            for (var joiningMember : joiningMembers) {
+                assertThat(joiningMember.server().identity().clusterId()).isEqualTo(cluster);
+                TestServers.awaitRole(client, joiningMember.id(), Member.Role.VOTER);
             }
             assertThat(client.get("a").count()).isEqualTo(1);
         }
@@ -106,16 +106,16 @@ class AutomaticPlaceTest {
 
     @Test
     void aMemberIsReplacedOnlyIfItsDataStaysAwayAndTheFlagAllowsIt() throws Exception {
-        var founders =
+        var initialMembers =
                 all.stream().map(place -> start(place, ClusterStart.AUTO, all)).toList();
-        long former = founders.getLast().id();
+        long former = initialMembers.getLast().id();
         try (var client = TestServers.client(List.of(first, second))) {
-            for (var founder : founders) {
-                founder.server();
+            for (var initialMember : initialMembers) {
+                initialMember.server();
             }
             await().ignoreExceptions().until(() -> page(third, "/readyz").startsWith("200"));
             client.put("a", "1");
-            founders.getLast().stop();
+            initialMembers.getLast().stop();
             var volume = Files.move(servers.dataDir(third), directory.resolve("volume"));
 
             assertThatThrownBy(() -> servers.start(third, ClusterStart.AUTO, all))

@@ -81,7 +81,7 @@ class ClusterIdentityTest {
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=" + cluster,
                 "--initial-cluster-token=" + token);
-        return ClusterIdentity.founding(ServerCommand.parse(arguments, Map.of(), new PrintWriter(new StringWriter()))
+        return ClusterIdentity.bootstrapping(ServerCommand.parse(arguments, Map.of(), new PrintWriter(new StringWriter()))
                 .orElseThrow());
     }
 }

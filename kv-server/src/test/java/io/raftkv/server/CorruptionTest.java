@@ -41,7 +41,7 @@ class CorruptionTest {
         var damaged = places.getLast();
         try (var servers = new TestServers(directory);
                 var client = TestServers.client(places)) {
-            servers.set(upkeep(Duration.ofMillis(500), false));
+            servers.set(maintenance(Duration.ofMillis(500), false));
             servers.form(places);
             client.put("k", "sound");
             try (var there = TestServers.client(List.of(damaged))) {
@@ -51,12 +51,12 @@ class CorruptionTest {
 
             servers.stop(damaged);
             damageValue(servers.dataDir(damaged).resolve("store"));
-            servers.set(upkeep(Duration.ZERO, true));
+            servers.set(maintenance(Duration.ZERO, true));
             assertThatThrownBy(() -> servers.start(damaged, ClusterStart.EXISTING, places))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageContaining("--rebuild-from-peers=" + Long.toHexString(id));
 
-            servers.set(upkeep(Duration.ZERO, false));
+            servers.set(maintenance(Duration.ZERO, false));
             servers.start(damaged, ClusterStart.EXISTING, places);
             await("the alarm")
                     .ignoreExceptionsInstanceOf(KvException.class)
@@ -69,7 +69,7 @@ class CorruptionTest {
             assertThat(save(damaged, places.getFirst()).code()).isZero();
 
             servers.stop(damaged);
-            servers.set(upkeep(Duration.ZERO, true));
+            servers.set(maintenance(Duration.ZERO, true));
             var rebuilt = servers.start(damaged, new ClusterStart.Rebuilding(id), places);
             TestServers.awaitRole(client, rebuilt.identity().memberId(), Member.Role.VOTER);
             client.alarmDisarm();
@@ -101,8 +101,8 @@ class CorruptionTest {
         });
     }
 
-    private static ServerConfig.Upkeep upkeep(Duration corruptCheckTime, boolean initialCorruptCheck) {
-        return new ServerConfig.Upkeep(-1, Retention.EVERYTHING, corruptCheckTime, initialCorruptCheck);
+    private static ServerConfig.Maintenance maintenance(Duration corruptCheckTime, boolean initialCorruptCheck) {
+        return new ServerConfig.Maintenance(-1, Retention.EVERYTHING, corruptCheckTime, initialCorruptCheck);
     }
 
     /** Changes the last byte of the only value. */

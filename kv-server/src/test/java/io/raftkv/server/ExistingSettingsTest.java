@@ -86,7 +86,7 @@ class ExistingSettingsTest {
                 """));
 
         assertThat(config.timers().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
-        assertThat(config.upkeep().corruptCheckTime()).isEqualTo(Duration.ofHours(12));
+        assertThat(config.maintenance().corruptCheckTime()).isEqualTo(Duration.ofHours(12));
         assertThat(config.clientConnections().minPingInterval()).isEqualTo(Duration.ofSeconds(5));
         assertThat(config.clientConnections().pingInterval()).isZero();
         assertThat(config.clientConnections().pingTimeout()).isEqualTo(Duration.ofSeconds(40));
@@ -105,7 +105,7 @@ class ExistingSettingsTest {
     @Test
     void largeNumbersInTheFileAreReadAsTemplatesWriteThem() throws Exception {
         assertThat(parse(Map.of(), "--config-file=" + write("quota-backend-bytes: 8.589934592e+09\n"))
-                        .upkeep()
+                        .maintenance()
                         .quotaBytes())
                 .isEqualTo(8L << 30);
     }
@@ -176,8 +176,8 @@ class ExistingSettingsTest {
                 "ETCD_EXPERIMENTAL_MAX_LEARNERS", "2",
                 "ETCD_MAX_LEARNERS", "3"));
 
-        assertThat(config.upkeep().initialCorruptCheck()).isTrue();
-        assertThat(config.upkeep().corruptCheckTime()).isEqualTo(Duration.ofHours(12));
+        assertThat(config.maintenance().initialCorruptCheck()).isTrue();
+        assertThat(config.maintenance().corruptCheckTime()).isEqualTo(Duration.ofHours(12));
         assertThat(config.timers().watchProgressInterval()).isEqualTo(Duration.ofSeconds(6));
         assertThat(config.limits().maxLearners()).isEqualTo(3);
     }
@@ -213,7 +213,7 @@ class ExistingSettingsTest {
         "--compact-hash-check-time=1m0s, PT0S"
     })
     void checkOfCompactionsComparesTheDataRegularly(String flag, Duration time) {
-        assertThat(parse(Map.of(), flag).upkeep().corruptCheckTime()).isEqualTo(time);
+        assertThat(parse(Map.of(), flag).maintenance().corruptCheckTime()).isEqualTo(time);
     }
 
     @ParameterizedTest

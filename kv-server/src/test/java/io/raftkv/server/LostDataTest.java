@@ -43,13 +43,13 @@ class LostDataTest {
 
     private TestServers servers;
     private Place first;
-    private List<Place> founders;
+    private List<Place> initialMembers;
 
     @BeforeEach
     void form() throws IOException {
         servers = new TestServers(directory);
         first = TestServers.place("n1");
-        founders = List.of(first, TestServers.place("n2"), TestServers.place("n3"));
+        initialMembers = List.of(first, TestServers.place("n2"), TestServers.place("n3"));
     }
 
     @AfterEach
@@ -59,18 +59,18 @@ class LostDataTest {
 
     @Test
     void whoHasLostItsDataMayNotGoOnAsTheSameMember() throws IOException {
-        servers.form(founders);
-        var wiped = founders.getLast();
+        servers.form(initialMembers);
+        var wiped = initialMembers.getLast();
         var rebuilding =
                 "--rebuild-from-peers=" + servers.server(wiped).identity().hexMemberId();
         servers.stop(wiped);
 
         delete(servers.dataDir(wiped));
-        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.NEW, founders))
+        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.NEW, initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("is empty")
                 .hasMessageContaining(rebuilding);
-        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.EXISTING, founders))
+        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.EXISTING, initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("has already been running")
                 .hasMessageContaining(rebuilding);
@@ -78,17 +78,17 @@ class LostDataTest {
 
     @Test
     void aFounderWithoutDataTakesNoPartUntilAMajorityOfTheFoundersHasAnswered() throws Exception {
-        servers.form(founders);
-        var wiped = founders.getLast();
-        founders.forEach(servers::stop);
+        servers.form(initialMembers);
+        var wiped = initialMembers.getLast();
+        initialMembers.forEach(servers::stop);
         delete(servers.dataDir(wiped));
 
         // The two servers with data are a majority, but one of them may not know everything that the third one did.
-        var starting = servers.startLater(wiped, ClusterStart.NEW, founders);
-        servers.start(first, ClusterStart.NEW, founders);
+        var starting = servers.startLater(wiped, ClusterStart.NEW, initialMembers);
+        servers.start(first, ClusterStart.NEW, initialMembers);
         assertThatThrownBy(() -> starting.get(2, TimeUnit.SECONDS))
                 .isInstanceOfAny(TimeoutException.class, ExecutionException.class);
-        servers.start(founders.get(1), ClusterStart.NEW, founders);
+        servers.start(initialMembers.get(1), ClusterStart.NEW, initialMembers);
 
         assertThatThrownBy(() -> starting.get(2, TimeUnit.MINUTES))
                 .cause()
@@ -98,32 +98,32 @@ class LostDataTest {
 
     @Test
     void whoHasLostItsDataIsRefusedAgainAfterItHasWaited() throws Exception {
-        servers.form(founders);
-        var wiped = founders.getLast();
+        servers.form(initialMembers);
+        var wiped = initialMembers.getLast();
         try (var client = TestServers.client(List.of(first))) {
             client.memberList(); // so that the first server knows who has been running
         }
-        founders.forEach(servers::stop);
+        initialMembers.forEach(servers::stop);
         delete(servers.dataDir(wiped));
         // Data of a release that did not remember the participants.
         for (var other : without(wiped)) {
             Files.delete(servers.dataDir(other).resolve("raft/participants"));
         }
 
-        var waiting = servers.startLater(wiped, ClusterStart.NEW, founders);
+        var waiting = servers.startLater(wiped, ClusterStart.NEW, initialMembers);
         await().until(() -> Files.exists(servers.dataDir(wiped).resolve("raft/identity")));
-        servers.start(first, ClusterStart.NEW, founders);
+        servers.start(first, ClusterStart.NEW, initialMembers);
         assertThatThrownBy(() -> waiting.get(2, TimeUnit.MINUTES)).hasMessageContaining("has already been running");
-        servers.start(founders.get(1), ClusterStart.NEW, founders);
+        servers.start(initialMembers.get(1), ClusterStart.NEW, initialMembers);
 
-        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.NEW, founders))
+        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.NEW, initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("has already been running");
     }
 
     @Test
     void whoHasTakenPartIsRememberedInDataOfAnEarlierRelease() throws IOException {
-        servers.form(founders);
+        servers.form(initialMembers);
         try (var client = TestServers.client(List.of(first))) {
             client.memberList(); // so that the first server knows who has been running
         }
@@ -131,11 +131,11 @@ class LostDataTest {
         var others = without(first).stream()
                 .map(place -> servers.server(place).identity().memberId())
                 .toList();
-        founders.forEach(servers::stop);
+        initialMembers.forEach(servers::stop);
         var raft = servers.dataDir(first).resolve("raft");
         Files.delete(raft.resolve("participants"));
 
-        servers.start(first, ClusterStart.NEW, founders);
+        servers.start(first, ClusterStart.NEW, initialMembers);
         servers.stop(first);
 
         var owner = new Identity(own.clusterId(), own.memberId());
@@ -146,18 +146,18 @@ class LostDataTest {
 
     @Test
     void whoHasLostItsDataIsRefusedEvenIfMembersOfAnEarlierReleaseLetItTakePart() throws IOException {
-        servers.form(founders);
+        servers.form(initialMembers);
         try (var client = TestServers.client(List.of(first))) {
             client.memberList(); // so that the first server knows who has been running
         }
-        var wiped = founders.getLast();
+        var wiped = initialMembers.getLast();
         var identity = servers.server(wiped).identity();
-        founders.forEach(servers::stop);
+        initialMembers.forEach(servers::stop);
         delete(servers.dataDir(wiped));
-        var config = servers.config(wiped, ClusterStart.NEW, founders);
+        var config = servers.config(wiped, ClusterStart.NEW, initialMembers);
         var survey =
-                new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext()), reason -> {}).askFounders(identity);
-        without(wiped).forEach(place -> servers.start(place, ClusterStart.NEW, founders));
+                new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext()), reason -> {}).askInitialMembers(identity);
+        without(wiped).forEach(place -> servers.start(place, ClusterStart.NEW, initialMembers));
 
         var takesPart = CompletableFuture.<Void>completedFuture(null);
         assertThatThrownBy(() -> Objects.requireNonNull(survey).await(takesPart, reason -> {}))
@@ -178,15 +178,15 @@ class LostDataTest {
 
     @Test
     void whoIsRebuiltIsANewMemberWithAllTheData() throws IOException {
-        servers.form(founders);
-        var damaged = founders.getLast();
+        servers.form(initialMembers);
+        var damaged = initialMembers.getLast();
         long formerId = servers.server(damaged).identity().memberId();
         try (var client = TestServers.client(without(damaged))) {
             client.put("a", "1");
             servers.stop(damaged);
 
             var rebuild = new ClusterStart.Rebuilding(formerId);
-            var rebuilt = servers.start(damaged, rebuild, founders);
+            var rebuilt = servers.start(damaged, rebuild, initialMembers);
 
             long id = rebuilt.identity().memberId();
             assertThat(id).isNotEqualTo(formerId);
@@ -203,16 +203,16 @@ class LostDataTest {
                     .doesNotContain("claim");
 
             servers.stop(damaged);
-            servers.start(damaged, rebuild, founders);
+            servers.start(damaged, rebuild, initialMembers);
             assertThat(servers.server(damaged).identity().memberId()).isEqualTo(id);
         }
     }
 
     @Test
     void whoRunsIsNotRebuilt() {
-        servers.form(founders);
+        servers.form(initialMembers);
         long id = servers.server(first).identity().memberId();
-        assertThatThrownBy(() -> servers.start(first, new ClusterStart.Rebuilding(id), founders))
+        assertThatThrownBy(() -> servers.start(first, new ClusterStart.Rebuilding(id), initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("another server is running at " + first.peerUrl());
 
@@ -223,7 +223,7 @@ class LostDataTest {
                 .setClaim(1)
                 .setReplacedId(id)
                 .build();
-        var other = founders.getLast().peerUrl();
+        var other = initialMembers.getLast().peerUrl();
         var channel = ManagedChannelBuilder.forAddress(other.host(), other.port())
                 .usePlaintext()
                 .build();
@@ -237,13 +237,13 @@ class LostDataTest {
 
     @Test
     void onlyTheMemberThatIsReachedThereIsRebuilt() throws IOException {
-        servers.form(founders);
-        var lost = founders.getLast();
+        servers.form(initialMembers);
+        var lost = initialMembers.getLast();
         long other = servers.server(first).identity().memberId();
         servers.stop(lost);
         delete(servers.dataDir(lost));
 
-        assertThatThrownBy(() -> servers.start(lost, new ClusterStart.Rebuilding(other), founders))
+        assertThatThrownBy(() -> servers.start(lost, new ClusterStart.Rebuilding(other), initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("use the id of this server's member");
         assertThat(names(servers.dataDir(lost))).noneMatch(name -> name.startsWith("damaged-"));
@@ -251,8 +251,8 @@ class LostDataTest {
 
     @Test
     void whoHasLostItsDataAndItsAddressIsToldToRegisterTheNewOneFirst() {
-        servers.form(founders);
-        var lost = founders.getLast();
+        servers.form(initialMembers);
+        var lost = initialMembers.getLast();
         long id = servers.server(lost).identity().memberId();
         servers.stop(lost);
         var moved = TestServers.place("elsewhere");
@@ -271,7 +271,7 @@ class LostDataTest {
     }
 
     private List<Place> without(Place one) {
-        return founders.stream().filter(place -> !place.equals(one)).toList();
+        return initialMembers.stream().filter(place -> !place.equals(one)).toList();
     }
 
     private static List<String> names(Path directory) throws IOException {

@@ -69,7 +69,7 @@ class LoweredRequestLimitTest {
                 config.metricsUrls(),
                 config.logLevel(),
                 config.faultInjection(),
-                ServerConfig.Upkeep.DEFAULTS,
+                ServerConfig.Maintenance.DEFAULTS,
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,

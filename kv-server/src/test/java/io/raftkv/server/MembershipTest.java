@@ -40,13 +40,13 @@ class MembershipTest {
 
     private TestServers servers;
     private Place first;
-    private List<Place> founders;
+    private List<Place> initialMembers;
 
     @BeforeEach
     void form() throws IOException {
         servers = new TestServers(directory);
         first = TestServers.place("n1");
-        founders = List.of(first, TestServers.place("n2"), TestServers.place("n3"));
+        initialMembers = List.of(first, TestServers.place("n2"), TestServers.place("n3"));
     }
 
     @AfterEach
@@ -110,9 +110,9 @@ class MembershipTest {
 
     @Test
     void whoIsRemovedStopsAndMayNotComeBack() {
-        servers.form(founders);
-        try (var client = TestServers.client(founders)) {
-            var leader = TestServers.awaitLeader(client, founders);
+        servers.form(initialMembers);
+        try (var client = TestServers.client(initialMembers)) {
+            var leader = TestServers.awaitLeader(client, initialMembers);
             var others = without(leader);
             long id = servers.server(leader).identity().memberId();
 
@@ -126,7 +126,7 @@ class MembershipTest {
                 elsewhere.put("still", "works");
             }
             servers.stop(leader);
-            assertThatThrownBy(() -> servers.start(leader, ClusterStart.NEW, founders))
+            assertThatThrownBy(() -> servers.start(leader, ClusterStart.NEW, initialMembers))
                     .isInstanceOf(MemberRemovedException.class)
                     .hasMessageContaining("was removed from the cluster");
         }
@@ -134,8 +134,8 @@ class MembershipTest {
 
     @Test
     void whoWasRemovedWhileItWasDownIsToldSoWhenItComesBack() {
-        servers.form(founders);
-        var absent = founders.getLast();
+        servers.form(initialMembers);
+        var absent = initialMembers.getLast();
         long id = servers.server(absent).identity().memberId();
         servers.stop(absent);
         try (var client = TestServers.client(without(absent))) {
@@ -143,7 +143,7 @@ class MembershipTest {
             client.memberRemove(id);
             client.put("a", "1");
 
-            assertThatThrownBy(() -> servers.start(absent, ClusterStart.NEW, founders))
+            assertThatThrownBy(() -> servers.start(absent, ClusterStart.NEW, initialMembers))
                     .isInstanceOf(MemberRemovedException.class);
         }
     }
@@ -181,13 +181,13 @@ class MembershipTest {
 
     @Test
     void aMajorityOfTheFoundersIsEnoughToBegin() {
-        var third = founders.getLast();
-        var waiting = servers.startLater(first, ClusterStart.NEW, founders);
-        servers.start(founders.get(1), ClusterStart.NEW, founders);
+        var third = initialMembers.getLast();
+        var waiting = servers.startLater(first, ClusterStart.NEW, initialMembers);
+        servers.start(initialMembers.get(1), ClusterStart.NEW, initialMembers);
         try (var one = waiting.join();
                 var client = TestServers.client(without(third))) {
             client.put("a", "1");
-            servers.start(third, ClusterStart.NEW, founders);
+            servers.start(third, ClusterStart.NEW, initialMembers);
             try (var there = TestServers.client(List.of(third))) {
                 assertThat(there.get("a").count()).isEqualTo(1);
             }
@@ -263,8 +263,8 @@ class MembershipTest {
 
     @Test
     void aMemberIsNotRemovedWhenTooFewWouldBeLeft() {
-        servers.form(founders);
-        var down = founders.getLast();
+        servers.form(initialMembers);
+        var down = initialMembers.getLast();
         servers.stop(down);
         try (var client = TestServers.client(without(down))) {
             TestServers.awaitLeader(client, without(down));
@@ -280,15 +280,15 @@ class MembershipTest {
     void withoutTheStrictCheckAChangeWaitsUntilEnoughVotersRun() {
         var unchecked = new RequestLimits(128, 1 << 20, 1, MembershipChange.Safety.FORCED);
         servers = new TestServers(directory, new PeerSecurity.Plaintext(), unchecked);
-        servers.form(founders);
-        var down = founders.getLast();
+        servers.form(initialMembers);
+        var down = initialMembers.getLast();
         servers.stop(down);
         long id = servers.server(first).identity().memberId();
         try (var client = TestServers.client(without(down))) {
             TestServers.awaitLeader(client, without(down));
             assertThatThrownBy(() -> client.memberRemove(id)).isNotInstanceOf(RequestRefusedException.class);
         }
-        servers.start(down, ClusterStart.NEW, founders);
+        servers.start(down, ClusterStart.NEW, initialMembers);
         try (var client = TestServers.client(without(first))) {
             // The change is lost if the leader changes before enough voters run.
             await().ignoreExceptionsInstanceOf(KvException.class)
@@ -299,9 +299,9 @@ class MembershipTest {
 
     @Test
     void theLeaderHandsOverToWhomIsNamed() {
-        servers.form(founders);
-        try (var client = TestServers.client(founders)) {
-            var leader = TestServers.awaitLeader(client, founders);
+        servers.form(initialMembers);
+        try (var client = TestServers.client(initialMembers)) {
+            var leader = TestServers.awaitLeader(client, initialMembers);
             var target = without(leader).getFirst();
             long id = servers.server(target).identity().memberId();
 
@@ -314,8 +314,8 @@ class MembershipTest {
 
     @Test
     void aMemberThatMovesIsReachedWhereItIsNow() throws IOException {
-        servers.form(founders);
-        var before = founders.getLast();
+        servers.form(initialMembers);
+        var before = initialMembers.getLast();
         var moved = new Place(
                 before.name(),
                 before.clientUrl(),
@@ -337,8 +337,8 @@ class MembershipTest {
 
     @Test
     void aMemberThatComesBackWithAnotherAddressGoesOnAndRegistersIt() throws IOException {
-        servers.form(founders);
-        var before = founders.getLast();
+        servers.form(initialMembers);
+        var before = initialMembers.getLast();
         var moved = new Place(
                 before.name(),
                 before.clientUrl(),
@@ -360,17 +360,17 @@ class MembershipTest {
 
     @Test
     void theLineAboutTheStartNamesTheCurrentMembersInsteadOfTheFounders() {
-        servers.form(founders);
-        var gone = founders.getLast();
+        servers.form(initialMembers);
+        var gone = initialMembers.getLast();
         var identity = servers.server(gone).identity();
-        String remaining = servers.server(founders.get(1)).identity().hexMemberId();
+        String remaining = servers.server(initialMembers.get(1)).identity().hexMemberId();
         try (var client = TestServers.client(without(gone))) {
             client.memberRemove(identity.memberId());
         }
-        servers.stop(founders.getFirst());
+        servers.stop(initialMembers.getFirst());
 
         try (var log = new LoggedLines(KvServer.class, Level.INFO)) {
-            servers.start(founders.getFirst(), ClusterStart.NEW, founders);
+            servers.start(initialMembers.getFirst(), ClusterStart.NEW, initialMembers);
 
             assertThat(log.lines())
                     .filteredOn(line -> line.startsWith("server started") && line.contains(directory.toString()))
@@ -383,7 +383,7 @@ class MembershipTest {
 
     @Test
     void firstStartBesideTheDataOfAnEtcdIsPointedOut() throws IOException {
-        var alone = founders.getFirst();
+        var alone = initialMembers.getFirst();
         var ofEtcd = directory.resolve(alone.name() + ".etcd");
         Files.createDirectories(ofEtcd.resolve("member"));
 
@@ -397,22 +397,22 @@ class MembershipTest {
 
     @Test
     void allMembersMayMoveAtOnceAndBackAgain() throws IOException {
-        servers.form(founders);
-        try (var client = TestServers.client(founders)) {
+        servers.form(initialMembers);
+        try (var client = TestServers.client(initialMembers)) {
             client.put("a", "1");
         }
-        founders.forEach(servers::stop);
+        initialMembers.forEach(servers::stop);
         var moved = new ArrayList<Place>();
-        for (var founder : founders) {
+        for (var initialMember : initialMembers) {
             moved.add(new Place(
-                    founder.name(),
-                    founder.clientUrl(),
-                    TestServers.place(founder.name()).peerUrl()));
+                    initialMember.name(),
+                    initialMember.clientUrl(),
+                    TestServers.place(initialMember.name()).peerUrl()));
         }
 
         assertThatAllGoOnAt(moved);
         moved.forEach(servers::stop);
-        assertThatAllGoOnAt(founders);
+        assertThatAllGoOnAt(initialMembers);
     }
 
     private void assertThatAllGoOnAt(List<Place> moved) {
@@ -436,6 +436,6 @@ class MembershipTest {
     }
 
     private List<Place> without(Place one) {
-        return founders.stream().filter(place -> !place.equals(one)).toList();
+        return initialMembers.stream().filter(place -> !place.equals(one)).toList();
     }
 }

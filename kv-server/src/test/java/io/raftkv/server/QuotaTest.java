@@ -39,7 +39,7 @@ class QuotaTest {
         var place = TestServers.place("alone");
         try (var servers = new TestServers(directory);
                 var client = TestServers.client(List.of(place))) {
-            servers.set(new ServerConfig.Upkeep(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+            servers.set(new ServerConfig.Maintenance(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
             servers.form(List.of(place));
             var value = new byte[(int) (QUOTA * 2 / 3)];
             random.nextBytes(value);
@@ -63,7 +63,7 @@ class QuotaTest {
         var places = Stream.of("n1", "n2", "n3").map(TestServers::place).toList();
         var all = places.stream().map(place -> place.endpoint().toString()).collect(Collectors.joining(","));
         try (var servers = new TestServers(directory)) {
-            servers.set(new ServerConfig.Upkeep(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+            servers.set(new ServerConfig.Maintenance(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
             servers.form(places);
             var first = places.getFirst().endpoint().toString();
 
@@ -105,7 +105,7 @@ class QuotaTest {
         var place = TestServers.place("n1");
         try (var servers = new TestServers(directory);
                 var client = TestServers.client(List.of(place))) {
-            servers.set(new ServerConfig.Upkeep(3 * QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+            servers.set(new ServerConfig.Maintenance(3 * QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
             servers.form(List.of(place));
             var value = new byte[VALUE_BYTES];
             for (int round = 0; round < 10; round++) {

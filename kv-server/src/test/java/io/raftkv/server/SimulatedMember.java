@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 /** The only member of a cluster, in virtual time and without gRPC. Nothing happens unless a test lets time pass. */
 public final class SimulatedMember {
     private static final Duration STEP = Duration.ofMillis(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Simulation simulation = new Simulation(1);
     private final ManualEnvironment environment = new ManualEnvironment();
@@ -90,11 +90,11 @@ public final class SimulatedMember {
 
     /** Lets time pass until there is an outcome. */
     public <T> T await(CompletableFuture<T> outcome) {
-        for (long passed = 0; !outcome.isDone() && passed < PATIENCE.toNanos(); passed += STEP.toNanos()) {
+        for (long passed = 0; !outcome.isDone() && passed < TIMEOUT.toNanos(); passed += STEP.toNanos()) {
             letPass(STEP);
         }
         if (!outcome.isDone()) {
-            throw new AssertionError("nothing has happened in " + PATIENCE);
+            throw new AssertionError("nothing has happened in " + TIMEOUT);
         }
         return outcome.join();
     }

@@ -54,7 +54,7 @@ final class TestServers implements AutoCloseable {
     private final Path directory;
     private final PeerSecurity security;
     private final RequestLimits limits;
-    private ServerConfig.Upkeep upkeep = ServerConfig.Upkeep.DEFAULTS;
+    private ServerConfig.Maintenance maintenance = ServerConfig.Maintenance.DEFAULTS;
     private String token = "tests";
     private final Map<String, KvServer> running = new LinkedHashMap<>();
 
@@ -73,8 +73,8 @@ final class TestServers implements AutoCloseable {
     }
 
     /** From now on, servers start with these settings. */
-    void set(ServerConfig.Upkeep newUpkeep) {
-        upkeep = newUpkeep;
+    void set(ServerConfig.Maintenance newUpkeep) {
+        maintenance = newUpkeep;
     }
 
     /** From now on, servers start with this {@code --initial-cluster-token}. */
@@ -126,7 +126,7 @@ final class TestServers implements AutoCloseable {
                 List.of(),
                 LogLevel.INFO,
                 ServerConfig.FaultInjection.DISABLED,
-                upkeep,
+                maintenance,
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,

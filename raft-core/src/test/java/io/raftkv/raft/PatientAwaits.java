@@ -8,10 +8,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Lets {@code await()} wait for longer than its usual ten seconds, because the machine may be busy with other programs. */
 public final class PatientAwaits implements BeforeAllCallback {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Awaitility.setDefaultTimeout(PATIENCE);
+        Awaitility.setDefaultTimeout(TIMEOUT);
     }
 }

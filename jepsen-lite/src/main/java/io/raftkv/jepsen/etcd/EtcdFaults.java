@@ -18,23 +18,23 @@ record EtcdFaults(EtcdServers servers, LoopDisks disks, MembershipFaults members
     private static final long RESERVE_BYTES = StorageOptions.DEFAULTS.reserveBytes();
 
     @Override
-    public String objection(Fault fault) {
+    public String problem(Fault fault) {
         if (!servers.areOurs()) {
-            return objectionForForeignServers(fault);
+            return problemForForeignServers(fault);
         }
         return switch (fault) {
             case Fault.DiskFull full ->
                 servers.program() instanceof Program.RaftKv
                         ? ""
                         : "only this project's server is known to refuse writes before its disk is completely full: use --system";
-            case Fault.DiskCorrupt corrupt -> members.objectionToForeigners();
-            case Fault.Members(var change) -> members.objection(change);
+            case Fault.DiskCorrupt corrupt -> members.problemWithForeignServers();
+            case Fault.Members(var change) -> members.problem(change);
             default -> "";
         };
     }
 
     /** Servers that the tester has not started, and that may run elsewhere, get only faults that a client can cause. */
-    private static String objectionForForeignServers(Fault fault) {
+    private static String problemForForeignServers(Fault fault) {
         return switch (fault) {
             case Fault.OfService ofService -> "";
             case Fault.TransferLeadership transfer -> "";

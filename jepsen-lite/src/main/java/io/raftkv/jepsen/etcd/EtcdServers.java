@@ -42,16 +42,16 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
 
     private static final int REFUSED_TO_START = 2;
     private static final int REMOVED = 4;
-    private static final Duration STATUS_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     /** Long enough for an election, even on a busy machine. */
-    static final Duration CHANGE_PATIENCE = Duration.ofSeconds(5);
+    static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ProcessOptions options;
     private final ProcessNetwork network;
     private final ClockControl clocks;
     private final Map<Long, ServerLocation> places;
-    private final List<ServerLocation> founders;
+    private final List<ServerLocation> initialMembers;
     private final ProcessTable table = new ProcessTable(this::crashOf);
     private final Map<Long, Integer> incarnations = new ConcurrentHashMap<>();
 
@@ -71,7 +71,7 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
     private final Map<Long, Long> rebuilding = new TreeMap<>();
 
     /** Servers that were added after the cluster was formed, for the first time or again. */
-    private final TreeSet<Long> newcomers = new TreeSet<>();
+    private final TreeSet<Long> joiningMembers = new TreeSet<>();
 
     /**
      * Servers that the cluster was asked to remove. They end by themselves once it has done so, whatever it answered.
@@ -88,20 +88,20 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
             ProcessNetwork network,
             ClockControl clocks,
             List<ServerLocation> all,
-            int founders,
+            int initialMembers,
             @Nullable String rootPassword) {
         this.options = options;
         this.network = network;
         this.clocks = clocks;
         this.places = new TreeMap<>();
         all.forEach(place -> places.put(place.id(), place));
-        this.founders = all.subList(0, founders);
-        this.founders.forEach(place -> wanted.add(place.id()));
+        this.initialMembers = all.subList(0, initialMembers);
+        this.initialMembers.forEach(place -> wanted.add(place.id()));
         var anonymous = KvClientConfig.of(
                 all.stream().map(place -> endpoint(network, place)).toList());
         var config = rootPassword == null ? anonymous : anonymous.credentials("root", rootPassword);
-        this.asker = new KvClient(config.requestTimeout(STATUS_PATIENCE));
-        this.operator = new KvClient(config.requestTimeout(CHANGE_PATIENCE));
+        this.asker = new KvClient(config.requestTimeout(STATUS_TIMEOUT));
+        this.operator = new KvClient(config.requestTimeout(CHANGE_TIMEOUT));
     }
 
     private static Endpoint endpoint(ProcessNetwork network, ServerLocation place) {
@@ -136,8 +136,8 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
     }
 
     /** Starts all servers that form the cluster. */
-    void startFounders() {
-        founders.forEach(place -> start(place, initialFlags(founders, "new")));
+    void startInitialMembers() {
+        initialMembers.forEach(place -> start(place, initialFlags(initialMembers, "new")));
     }
 
     @Override
@@ -186,10 +186,10 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
         }
         if (refusing.contains(id)) {
             rebuild(id);
-        } else if (newcomers.contains(id)) {
-            startAsNewcomer(id); // it may have been killed before it had anything that it could remember
+        } else if (joiningMembers.contains(id)) {
+            startAsJoiningMember(id); // it may have been killed before it had anything that it could remember
         } else {
-            start(place(id), initialFlags(founders, "new"));
+            start(place(id), initialFlags(initialMembers, "new"));
         }
     }
 
@@ -206,7 +206,7 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
         if (damagedMember != null) {
             start(
                     place(id),
-                    List.of("--rebuild-from-peers=" + Long.toHexString(damagedMember), initialCluster(founders)));
+                    List.of("--rebuild-from-peers=" + Long.toHexString(damagedMember), initialCluster(initialMembers)));
         }
     }
 
@@ -238,15 +238,15 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
     }
 
     /** Starts a server without data that was added to the cluster. */
-    void startNewcomer(long id) {
+    void startJoiningMember(long id) {
         wanted.add(id);
         leaving.remove(id);
-        newcomers.add(id);
+        joiningMembers.add(id);
         TempDirectory.delete(place(id).data());
-        startAsNewcomer(id);
+        startAsJoiningMember(id);
     }
 
-    private void startAsNewcomer(long id) {
+    private void startAsJoiningMember(long id) {
         var members = wanted.stream().map(this::place).toList();
         start(place(id), initialFlags(members, "existing"));
     }
@@ -344,7 +344,7 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
 
     /** Whether a server was added to the cluster but does not know its identity yet. */
     private boolean hasNotJoined(long id) {
-        return newcomers.contains(id) && !place(id).knowsWhoItIs();
+        return joiningMembers.contains(id) && !place(id).knowsWhoItIs();
     }
 
     /** Whether a server has damaged data that has not been replaced. */

@@ -62,7 +62,7 @@ import java.util.stream.IntStream;
 public final class EtcdTarget implements Target {
 
     /** The most servers that can join in addition to those at the start. */
-    private static final int NEWCOMERS = 2;
+    private static final int JOINING_MEMBERS = 2;
 
     private final TestSpec spec;
     private final Schedule schedule;
@@ -111,7 +111,7 @@ public final class EtcdTarget implements Target {
         boolean mayGrow = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.Members);
         this.places = options.program() instanceof Program.Running(var endpoints)
                 ? ServerLocation.of(endpoints, temp)
-                : ServerLocation.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), temp);
+                : ServerLocation.onLoopback(spec.nodes() + (mayGrow ? JOINING_MEMBERS : 0), temp);
         var disks = LoopDisks.forSchedule(
                 schedule, places.stream().map(ServerLocation::name).toList(), temp);
         this.network = networkOf(options);
@@ -188,7 +188,7 @@ public final class EtcdTarget implements Target {
         timer.reset();
         if (servers.areOurs()) {
             progress.accept("starting " + servers.ids().size() + " servers");
-            servers.startFounders();
+            servers.startInitialMembers();
         }
         progress.accept("waiting for a leader, " + Poll.LIMIT.toSeconds() + " s at most");
         Verdict start = recovery.awaitFirstLeader();

@@ -28,18 +28,18 @@ record MembershipFaults(EtcdServers servers, ProcessNetwork network, Program pro
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
     /** The reason why a change is impossible; empty if it is possible. */
-    String objection(MembershipChange change) {
+    String problem(MembershipChange change) {
         boolean isKnown = change.steps().stream()
                 .allMatch(step -> step instanceof MembershipChange.Step.Join
                         || step instanceof MembershipChange.Step.AddVoter
                         || step instanceof MembershipChange.Step.Remove);
         return isKnown
-                ? objectionToForeigners()
+                ? problemWithForeignServers()
                 : "real processes support only adding and removing members; for other changes use --world sim";
     }
 
     /** The reason why the members of this program cannot be changed; empty if they can. */
-    String objectionToForeigners() {
+    String problemWithForeignServers() {
         return program instanceof Program.RaftKv ? "" : "only members of this project's server can be changed";
     }
 
@@ -63,7 +63,7 @@ record MembershipFaults(EtcdServers servers, ProcessNetwork network, Program pro
 
     /** Waits for a leader if there is an election, asks it to transfer its leadership, and returns whether it did. */
     boolean transfer(long to) {
-        long end = System.nanoTime() + EtcdServers.CHANGE_PATIENCE.toNanos();
+        long end = System.nanoTime() + EtcdServers.CHANGE_TIMEOUT.toNanos();
         var leaders = servers.leaders();
         while (leaders.isEmpty() && System.nanoTime() < end) {
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
@@ -103,7 +103,7 @@ record MembershipFaults(EtcdServers servers, ProcessNetwork network, Program pro
                 requireHappened(late, servers.memberId(id).isPresent());
             }
         }
-        servers.startNewcomer(id);
+        servers.startJoiningMember(id);
         return true;
     }
 

@@ -21,7 +21,7 @@ import java.time.Duration;
  */
 record ServerClocks(Program program, ProcessNetwork network, HttpClient http) implements ClockControl {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int OK = 200;
 
     @Override
@@ -45,7 +45,7 @@ record ServerClocks(Program program, ProcessNetwork network, HttpClient http) im
     }
 
     @Override
-    public String objection() {
+    public String problem() {
         return program instanceof Program.RaftKv
                 ? ""
                 : "only this project's server can set its own clock: use --clocks faketime";
@@ -56,7 +56,7 @@ record ServerClocks(Program program, ProcessNetwork network, HttpClient http) im
         var address = network.testerAddress(server);
         var request = HttpRequest.newBuilder(URI.create(
                         "http://" + address.getHostString() + ":" + address.getPort() + ClockPage.PATH + "?" + query))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         try {

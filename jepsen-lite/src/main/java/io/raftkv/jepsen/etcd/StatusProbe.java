@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 final class StatusProbe implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final int OK = 200;
 
     /**
@@ -48,7 +48,7 @@ final class StatusProbe implements AutoCloseable {
         this.http = http;
         this.metrics = HttpRequest.newBuilder(
                         URI.create("http://" + address.getHostString() + ":" + address.getPort() + "/metrics"))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         this.channel = NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
@@ -60,7 +60,7 @@ final class StatusProbe implements AutoCloseable {
     /** The current term, if the server knows its leader. */
     Optional<Long> ledTerm() {
         return answer(() -> MaintenanceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .status(StatusRequest.getDefaultInstance()))
                 .filter(status -> status.getLeader() != 0)
                 .map(status -> status.getRaftTerm());
@@ -69,7 +69,7 @@ final class StatusProbe implements AutoCloseable {
     /** The members as far as the server knows them, as a text that is useful only for comparison. */
     Optional<Set<String>> members() {
         return answer(() -> ClusterGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .memberList(MemberListRequest.newBuilder()
                                 .setLinearizable(false)
                                 .build()))

@@ -99,7 +99,7 @@ public final class SimulatedTest {
      * @throws AssertionError if a guarantee of Raft is broken or a state machine throws during that time
      */
     public void runFor(Duration time) {
-        nemesis.strikeWithin(time);
+        nemesis.injectWithin(time);
         try {
             run().pass(time);
         } catch (AssertionError e) {

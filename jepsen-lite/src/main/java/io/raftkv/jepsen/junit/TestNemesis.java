@@ -30,7 +30,7 @@ public final class TestNemesis {
     }
 
     /**
-     * Starts nemeses that strike repeatedly from now on; the seed determines when and where. In each {@link
+     * Starts nemeses that inject faults repeatedly from now on; the seed determines when and where. In each {@link
      * SimulatedTest#runFor}, the first fault comes after some seconds and the last one is healed before the end, so it
      * should last 15 seconds or longer.
      *
@@ -55,7 +55,7 @@ public final class TestNemesis {
         test.run().heal();
     }
 
-    /** Whether every requested nemesis had time to strike. A variant with its own faults need not have them all. */
+    /** Whether every requested nemesis had time to take effect. A variant with its own faults need not have them all. */
     Verdict struckAll(Schedule schedule) {
         return test.variant().schedule() != null
                 ? new Verdict.Valid("as planned")
@@ -63,7 +63,7 @@ public final class TestNemesis {
                         asked, schedule, "runFor was too short, or came before inject, for a fault of ");
     }
 
-    void strikeWithin(Duration time) {
+    void injectWithin(Duration time) {
         Duration begin = now();
         for (Nemesis nemesis : active) {
             var random = new SplittableRandom(seed * 31 + nemesis.name().hashCode() + begin.toNanos());

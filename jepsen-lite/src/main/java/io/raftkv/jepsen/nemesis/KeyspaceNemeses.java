@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.nemesis;
 
-import io.raftkv.jepsen.nemesis.Strikes.Episode;
+import io.raftkv.jepsen.nemesis.RecurringNemesis.Episode;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
@@ -13,23 +13,23 @@ final class KeyspaceNemeses {
     private static final Fault RESTART = new Fault.Restart(Target.Group.ALL);
 
     static final List<Nemesis> ALL = List.of(
-            new Strikes("move-replica", "a replica of a keyspace moves to another machine", KeyspaceNemeses::move),
-            new Strikes(
+            new RecurringNemesis("move-replica", "a replica of a keyspace moves to another machine", KeyspaceNemeses::move),
+            new RecurringNemesis(
                     "drain",
                     "all replicas leave a machine, and may return later",
                     (random, victims) -> Episode.of(
                             new Fault.Drain(victims.oneOrLeaders(), true), new Fault.Drain(Target.Group.ALL, false))),
-            new Strikes(
+            new RecurringNemesis(
                     "lose-machine",
                     "a machine is lost with all its data, and a new one joins later",
                     (random, victims) -> new Episode(
                             List.of(new Fault.LoseMachine(victims.oneOrLeaders())),
                             List.of(RESTART, new Fault.Rebuild(Target.Group.ALL)))),
-            new Strikes(
+            new RecurringNemesis(
                     "lose-replica",
                     "a machine is killed, and starts again without the directory or the store of a replica",
                     (random, victims) -> Episode.of(new Fault.LoseReplica(replicated(random), victims.one()), RESTART)),
-            new Strikes(
+            new RecurringNemesis(
                     "renew-keyspace",
                     "a keyspace is removed, and added again by the same name",
                     KeyspaceNemeses::renew));
@@ -38,8 +38,8 @@ final class KeyspaceNemeses {
 
     private static Episode move(RandomGenerator random, Victims victims) {
         String wanted = replicated(random);
-        boolean hasRoom = victims.nodes() > KeyspacesWorkload.replicasOf(wanted, victims.nodes());
-        String keyspace = hasRoom && random.nextInt(4) > 0 ? wanted : KeyspacesWorkload.SINGLE;
+        boolean hasSpace = victims.nodes() > KeyspacesWorkload.replicasOf(wanted, victims.nodes());
+        String keyspace = hasSpace && random.nextInt(4) > 0 ? wanted : KeyspacesWorkload.SINGLE;
         return Episode.of(new Fault.MoveReplica(keyspace, victims.one()));
     }
 

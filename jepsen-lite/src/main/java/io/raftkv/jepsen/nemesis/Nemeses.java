@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.nemesis;
 
-import io.raftkv.jepsen.nemesis.Strikes.Episode;
+import io.raftkv.jepsen.nemesis.RecurringNemesis.Episode;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
@@ -54,18 +54,18 @@ public final class Nemeses {
                     PartitionKind.PARTITION_HALF),
             partition("majorities-ring", "each server reaches a different majority", PartitionKind.MAJORITIES_RING),
             partition("bridge", "only one server reaches both halves", PartitionKind.BRIDGE),
-            new Strikes("one-way", "one server can only send or only receive", Nemeses::oneWay),
+            new RecurringNemesis("one-way", "one server can only send or only receive", Nemeses::oneWay),
             partition("primaries", "each leader is cut off", PartitionKind.PRIMARIES),
-            new Strikes("flapping", "the links of a partition repeatedly fail and recover", Nemeses::flapping),
+            new RecurringNemesis("flapping", "the links of a partition repeatedly fail and recover", Nemeses::flapping),
             links(
                     "slow-link",
                     "messages take up to 150 ms",
                     (random, good) -> good.withDelays(good.minDelay(), Duration.ofMillis(random.nextLong(5, 150)))),
-            new Strikes(
+            new RecurringNemesis(
                     "late-messages",
                     "messages from and to one server take up to 4 s, and arrive after elections",
                     Nemeses::lateMessages),
-            new Strikes(
+            new RecurringNemesis(
                     "backlog",
                     "messages to the leader queue up for seconds, while the others do not hear it",
                     Nemeses::backlog),
@@ -97,13 +97,13 @@ public final class Nemeses {
                     Fault.TornWrite::new,
                     Fault.Restart::new),
             servers("pause", "a server is paused", Fault.Pause::new, Fault.Resume::new),
-            new Strikes("restart", "a server is killed and restarted at once", Nemeses::restart),
-            new Strikes("rolling-restart", "all servers are restarted, one after the other", Nemeses::rollingRestart),
-            new Strikes(
+            new RecurringNemesis("restart", "a server is killed and restarted at once", Nemeses::restart),
+            new RecurringNemesis("rolling-restart", "all servers are restarted, one after the other", Nemeses::rollingRestart),
+            new RecurringNemesis(
                     "kill-all",
                     "all servers are killed and restarted later",
                     (random, victims) -> Episode.of(new Fault.Kill(Target.Group.ALL), RESTART)),
-            new Strikes(
+            new RecurringNemesis(
                     "power-loss-all",
                     "all servers lose power at once",
                     (random, victims) -> Episode.of(new Fault.PowerLoss(Target.Group.ALL), RESTART)),
@@ -121,11 +121,11 @@ public final class Nemeses {
                     "a clock repeatedly jumps forward and back",
                     (random, target) -> new Fault.ClockStrobe(
                             target, upToAnHour(random), Duration.ofMillis(random.nextLong(5, 500)))),
-            new Strikes(
+            new RecurringNemesis(
                     "disk-lost-writes",
                     "disks report unwritten data as durable, then all servers lose power: no store survives this",
                     Nemeses::lostWrites),
-            new Strikes(
+            new RecurringNemesis(
                     "disk-corrupt",
                     "a bit flips on the disk of a stopped server, which refuses to start and is rebuilt",
                     Nemeses::corrupt),
@@ -141,40 +141,40 @@ public final class Nemeses {
                     "disk-error",
                     "every fsync fails, which stops the server",
                     (random, target) -> new Fault.DiskError(target)),
-            new Strikes("membership", "members are added, replaced and removed", Nemeses::membership),
-            new Strikes("membership-many", "several members are added and removed at once", Nemeses::manyMembers),
-            new Strikes(
+            new RecurringNemesis("membership", "members are added, replaced and removed", Nemeses::membership),
+            new RecurringNemesis("membership-many", "several members are added and removed at once", Nemeses::manyMembers),
+            new RecurringNemesis(
                     "transfer-leader",
                     "the leader transfers its leadership",
                     (random, victims) ->
                             Episode.of(new Fault.TransferLeadership(random.nextInt(2) == 0 ? 0 : victims.id()))),
-            new Strikes(
+            new RecurringNemesis(
                     "compact",
                     "the store is compacted up to a recent revision",
                     (random, victims) -> Episode.of(new Fault.Compact(random.nextLong(200)))),
-            new Strikes(
+            new RecurringNemesis(
                     "snapshot-now",
                     "logs are compacted while a server is down, which then needs a snapshot",
                     Nemeses::snapshotNow),
-            new Strikes(
+            new RecurringNemesis(
                     "defragment",
                     "a store applies nothing for up to 2 s, as during a defragmentation",
                     (random, victims) -> Episode.of(new Fault.Defragment(
                             victims.oneOrLeaders(), Duration.ofMillis(random.nextLong(50, 2_000))))),
-            new Strikes(
+            new RecurringNemesis(
                     "no-space",
                     "an alarm about missing space stops all writes except deletions",
                     (random, victims) -> Episode.of(new Fault.NoSpace(true), new Fault.NoSpace(false))),
-            new Strikes(
+            new RecurringNemesis(
                     "overload",
                     "every second more requests arrive at once than a server accepts",
                     (random, victims) ->
                             Episode.of(new Fault.Overload(random.nextInt(1_200, 2_000)), new Fault.Overload(0))),
-            new Strikes(
+            new RecurringNemesis(
                     "client-partition",
                     "requests or answers of clients are lost",
                     (random, victims) -> clientLinks(random, Duration.ZERO, 100)),
-            new Strikes(
+            new RecurringNemesis(
                     "client-slow-link",
                     "requests and answers take up to 3 s longer, so some arrive after the timeout",
                     (random, victims) ->
@@ -237,7 +237,7 @@ public final class Nemeses {
 
     private static Nemesis named(String name) {
         if (name.equals(ANY_PARTITION)) {
-            return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
+            return new RecurringNemesis(name, "a partition of any kind", Nemeses::anyPartition);
         } else if (name.startsWith(SystemNemeses.CUSTOM)) {
             return SystemNemeses.custom(name);
         } else if (name.equals(PAUSE_PRIMARIES)) {
@@ -261,7 +261,7 @@ public final class Nemeses {
     // Groups of nemeses that differ in one value.
 
     private static Nemesis partition(String name, String description, PartitionKind kind) {
-        return new Strikes(name, description, (random, victims) -> {
+        return new RecurringNemesis(name, description, (random, victims) -> {
             List<Target> order = kind == PartitionKind.PRIMARIES ? List.of(Target.Group.LEADERS) : victims.order();
             return Episode.of(new Fault.Partition(kind, order), HEAL_NETWORK);
         });
@@ -269,7 +269,7 @@ public final class Nemeses {
 
     private static Nemesis links(
             String name, String description, BiFunction<RandomGenerator, LinkConditions, LinkConditions> conditions) {
-        return new Strikes(name, description, (random, victims) -> {
+        return new RecurringNemesis(name, description, (random, victims) -> {
             var bad = conditions.apply(random, LinkConditions.GOOD);
             Fault fault = random.nextInt(3) == 0 ? new Fault.OneLink(anyLink(victims), bad) : new Fault.Links(bad);
             return Episode.of(fault, HEAL_NETWORK);
@@ -285,14 +285,14 @@ public final class Nemeses {
 
     private static Nemesis servers(
             String name, String description, Function<Target, Fault> stop, Function<Target, Fault> start) {
-        return new Strikes(
+        return new RecurringNemesis(
                 name,
                 description,
                 (random, victims) -> Episode.of(stop.apply(victims.oneOrLeaders()), start.apply(Target.Group.ALL)));
     }
 
     private static Nemesis clocks(String name, String description, BiFunction<RandomGenerator, Target, Fault> fault) {
-        return new Strikes(
+        return new RecurringNemesis(
                 name,
                 description,
                 (random, victims) ->
@@ -300,14 +300,14 @@ public final class Nemeses {
     }
 
     private static Nemesis disks(String name, String description, BiFunction<RandomGenerator, Target, Fault> fault) {
-        return new Strikes(
+        return new RecurringNemesis(
                 name,
                 description,
                 (random, victims) -> new Episode(List.of(fault.apply(random, victims.oneOrLeaders())), HEAL_DISKS));
     }
 
     private static Nemesis badClients(Fault.BadClients.Kind kind, String description) {
-        return new Strikes(
+        return new RecurringNemesis(
                 kind + "-clients",
                 description,
                 (random, victims) -> Episode.of(
@@ -411,17 +411,17 @@ public final class Nemeses {
      * removed.
      */
     private static Episode membership(RandomGenerator random, Victims victims) {
-        long newcomer = random.nextLong(1, victims.nodes() + 3L);
+        long joiningMember = random.nextLong(1, victims.nodes() + 3L);
         long leaver = victims.id();
-        MembershipChange.Step join = new MembershipChange.Step.Join(newcomer, SimulatedCluster.addressOf(newcomer));
+        MembershipChange.Step join = new MembershipChange.Step.Join(joiningMember, SimulatedCluster.addressOf(joiningMember));
         MembershipChange.Step voter =
-                new MembershipChange.Step.AddVoter(newcomer, SimulatedCluster.addressOf(newcomer));
+                new MembershipChange.Step.AddVoter(joiningMember, SimulatedCluster.addressOf(joiningMember));
         MembershipChange.Step leave = new MembershipChange.Step.Remove(leaver);
         var change = switch (random.nextInt(5)) {
             case 0 -> MembershipChange.of(leave);
-            case 1 -> newcomer == leaver ? MembershipChange.of(join) : MembershipChange.of(join, leave);
+            case 1 -> joiningMember == leaver ? MembershipChange.of(join) : MembershipChange.of(join, leave);
             // This needs two majorities at once, and one of the voters still has no data.
-            case 2 -> newcomer == leaver ? MembershipChange.of(join) : MembershipChange.of(voter, leave);
+            case 2 -> joiningMember == leaver ? MembershipChange.of(join) : MembershipChange.of(voter, leave);
             default -> MembershipChange.of(join);
         };
         return Episode.of(new Fault.Members(change));
@@ -431,13 +431,13 @@ public final class Nemeses {
     private static Episode manyMembers(RandomGenerator random, Victims victims) {
         long leaver = victims.id();
         long next = leaver % victims.nodes() + 1;
-        long newcomer = victims.nodes() + random.nextLong(1, 3);
+        long joiningMember = victims.nodes() + random.nextLong(1, 3);
         var steps = new ArrayList<MembershipChange.Step>(List.of(new MembershipChange.Step.Remove(leaver)));
         if (next != leaver && random.nextBoolean()) {
             steps.add(new MembershipChange.Step.Remove(next));
         }
         if (random.nextInt(3) > 0) {
-            steps.add(new MembershipChange.Step.AddVoter(newcomer, SimulatedCluster.addressOf(newcomer)));
+            steps.add(new MembershipChange.Step.AddVoter(joiningMember, SimulatedCluster.addressOf(joiningMember)));
         }
         return Episode.of(new Fault.Members(new MembershipChange(steps, MembershipChange.Safety.KEEP_LIVING_QUORUM)));
     }

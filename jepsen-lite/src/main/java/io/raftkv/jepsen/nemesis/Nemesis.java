@@ -3,7 +3,7 @@ package io.raftkv.jepsen.nemesis;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** A kind of fault that strikes repeatedly during a run, each time for a while. */
+/** A kind of fault that occurs repeatedly during a run, each time for a while. */
 public interface Nemesis {
 
     /** The name on the command line and in reports. */
@@ -13,7 +13,7 @@ public interface Nemesis {
     String description();
 
     /**
-     * Chooses at random when the fault strikes and which servers it hits.
+     * Chooses at random when the fault occurs and which servers it hits.
      *
      * @param nodes the number of servers at the start, with ids from 1
      * @param length of the run

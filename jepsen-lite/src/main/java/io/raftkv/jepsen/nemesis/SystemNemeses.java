@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.nemesis;
 
 import io.raftkv.common.Internal;
-import io.raftkv.jepsen.nemesis.Strikes.Episode;
+import io.raftkv.jepsen.nemesis.RecurringNemesis.Episode;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;
 import io.raftkv.raft.sim.Target;
@@ -28,7 +28,7 @@ public final class SystemNemeses {
 
     /** All but the custom ones. */
     public static final List<Nemesis> ALL = List.of(
-            new Strikes(
+            new RecurringNemesis(
                     GRACEFUL_STOP,
                     "a server is asked to stop, and restarted later",
                     (random, victims) ->
@@ -38,7 +38,7 @@ public final class SystemNemeses {
                     "one server after the other is restarted with the command of upgrade",
                     (nodes, length) -> List.of(new Step(
                             length.dividedBy(5), ROLLING_UPGRADE, Step.Phase.START, Step.actionAt(Target.Group.ALL)))),
-            new Strikes(DISK_TRUNCATE, "a file of a stopped server loses its end", (random, victims) -> {
+            new RecurringNemesis(DISK_TRUNCATE, "a file of a stopped server loses its end", (random, victims) -> {
                 Target server = victims.one();
                 return new Episode(
                         List.of(new Fault.Kill(server), Step.actionAt(server)),
@@ -65,7 +65,7 @@ public final class SystemNemeses {
     }
 
     static Nemesis custom(String name) {
-        return new Strikes(name, "commands from the file of the system", (random, victims) -> {
+        return new RecurringNemesis(name, "commands from the file of the system", (random, victims) -> {
             Fault action = Step.actionAt(victims.one());
             return Episode.of(action, action);
         });

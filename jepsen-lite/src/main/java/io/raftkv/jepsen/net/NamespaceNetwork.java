@@ -262,12 +262,12 @@ public final class NamespaceNetwork implements ProcessNetwork {
     }
 
     @Override
-    public String objectionToClientFaults() {
+    public String problemWithClientFaults() {
         return PacketRelay.whyUnavailable();
     }
 
     @Override
-    public String objection(LinkConditions conditions) {
+    public String problem(LinkConditions conditions) {
         return PacketRelay.whyUnavailable();
     }
 

@@ -95,18 +95,18 @@ public final class Namespaces {
         private static final Permission FOUND = new Permission();
 
         private @Nullable Privilege privilege;
-        private String objection = "";
+        private String problem = "";
 
         Permission() {
             if (!System.getProperty("os.name", "").equals("Linux")) {
-                objection = "this system has no network namespaces: use Linux, also in WSL or a virtual machine";
+                problem = "this system has no network namespaces: use Linux, also in WSL or a virtual machine";
                 return;
             }
             var missing = PACKAGES.keySet().stream()
                     .filter(name -> tool(name).equals(name))
                     .toList();
             if (!missing.isEmpty()) {
-                objection = "network namespaces need " + String.join(" and ", missing) + ": install "
+                problem = "network namespaces need " + String.join(" and ", missing) + ": install "
                         + missing.stream().map(PACKAGES::get).distinct().collect(Collectors.joining(" and "));
                 return;
             }
@@ -124,7 +124,7 @@ public final class Namespaces {
                             .replaceAll("(?s)^.*?' failed: |^cannot run '.*?': |\n.*", ""));
                 }
             }
-            objection = "network namespaces are not permitted (" + String.join("; ", refusals)
+            problem = "network namespaces are not permitted (" + String.join("; ", refusals)
                     + "): allow user namespaces, or sudo without a password, or start the container with --privileged";
         }
     }
@@ -142,8 +142,8 @@ public final class Namespaces {
     }
 
     /** Why this user cannot have namespaces on this machine, and what to do; empty if that is possible. */
-    public static String objection() {
-        return Permission.FOUND.objection;
+    public static String problem() {
+        return Permission.FOUND.problem;
     }
 
     /**
@@ -154,7 +154,7 @@ public final class Namespaces {
     static Namespaces open(TempDirectory temp) {
         Privilege privilege = Permission.FOUND.privilege;
         if (privilege == null) {
-            throw new HarnessException(objection());
+            throw new HarnessException(problem());
         }
         // The shell reaps orphans while it waits for cat.
         var launch = Launch.of(privilege.create("sh", "-c", "echo ready; cat; exit"), Map.of());

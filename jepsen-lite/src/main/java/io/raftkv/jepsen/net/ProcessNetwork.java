@@ -93,17 +93,17 @@ public interface ProcessNetwork extends AutoCloseable {
     }
 
     /** The reason why links of clients cannot be made bad; empty if they can. */
-    default String objectionToClientFaults() {
+    default String problemWithClientFaults() {
         return "";
     }
 
     /** The reason why links cannot be cut; empty if they can. */
-    default String objectionToCuts() {
+    default String problemWithCuts() {
         return "";
     }
 
     /** The reason why links cannot have these {@code conditions}; empty if they can. */
-    String objection(LinkConditions conditions);
+    String problem(LinkConditions conditions);
 
     @Override
     void close();

@@ -257,7 +257,7 @@ public final class ProxyNetwork implements ProcessNetwork {
     }
 
     @Override
-    public String objectionToCuts() {
+    public String problemWithCuts() {
         return isBetweenServers
                 ? ""
                 : "the proxy works only between servers of this project: use --network namespaces, on Linux";
@@ -265,13 +265,13 @@ public final class ProxyNetwork implements ProcessNetwork {
 
     /** Delays that begin at 0 are meant to make messages overtake each other. */
     @Override
-    public String objection(LinkConditions conditions) {
+    public String problem(LinkConditions conditions) {
         boolean overtakes =
                 conditions.minDelay().isZero() && !conditions.maxDelay().isZero();
         if (overtakes || conditions.duplicatePercent() > 0) {
             return "messages on one TCP connection neither overtake each other nor arrive twice: use --world sim";
         }
-        return objectionToCuts();
+        return problemWithCuts();
     }
 
     @Override

@@ -40,7 +40,7 @@ final class EventQueue {
     }
 
     /** The time since the last event was spent on purpose, such as for starting a node, and is no {@link #slip}. */
-    void excusePause() {
+    void ignorePause() {
         isExcused = true;
     }
 

@@ -37,7 +37,7 @@ final class LeaderIsolation {
     }
 
     /** Counts a message, and returns whether its sender is cut off for it. */
-    boolean strikes(long sender, long now) {
+    boolean takesEffect(long sender, long now) {
         if (isCutOff(sender, now) || sent.merge(sender, 1, Integer::sum) <= allowed) {
             return false;
         }

@@ -38,7 +38,7 @@ final class Node {
         List<Body> introduction(Node node);
 
         /** How long a node may take for one of these, or for a tick. */
-        Duration patience();
+        Duration timeout();
 
         /** Passes on a message that the node has printed. */
         void send(Node node, NodeMessage message);
@@ -158,7 +158,7 @@ final class Node {
         long begun = System.nanoTime();
         NodeMessage reply;
         while ((reply = answer) == null) {
-            if (System.nanoTime() - begun > run.patience().toNanos()) {
+            if (System.nanoTime() - begun > run.timeout().toNanos()) {
                 throw silence(type, running.unfinishedLine());
             }
             if (!running.read(this::printed)) {
@@ -175,7 +175,7 @@ final class Node {
         return new ProtocolViolation(
                 name(),
                 "silent",
-                "did not answer " + type + " within " + run.patience().toMillis() / 1e3 + " s; "
+                "did not answer " + type + " within " + run.timeout().toMillis() / 1e3 + " s; "
                         + (unfinished.isEmpty()
                                 ? "expected " + type + "_ok; flush standard output after each message"
                                 : "it printed " + ProtocolViolation.quote(unfinished) + " without ending the line"));

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * A test generator: draws a different test of a program for each seed. Many mistakes need what the usual test lacks, such as messages that
+ * A test generator: draws a different test of a program for each seed. Many bugs need what the usual test lacks, such as messages that
  * are slow enough for two elections to overlap.
  *
  * @param usual has the program, and all values that are not drawn
@@ -40,9 +40,9 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
         LATENCY
     }
 
-    private static final int MOST_FAULTS = 3;
+    private static final int MAX_FAULTS = 3;
     private static final int MANY_KEYS = 50;
-    private static final int MOST_WRITES_PER_KEY = 100;
+    private static final int MAX_WRITES_PER_KEY = 100;
     private static final List<Integer> LATENCY_MILLIS = List.of(0, 2, 10, 20, 40);
 
     /** The test of a seed. */
@@ -57,7 +57,7 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
         // With many keys, few values are overwritten, so the final reads can still reveal a lost write.
         if (random.nextInt(3) > 0 && program.maxWritesPerKey() == 0) {
             long operations = rate * usual.time().toSeconds();
-            program = program.maxWritesPerKey(Math.clamp(operations / MANY_KEYS, 1, MOST_WRITES_PER_KEY));
+            program = program.maxWritesPerKey(Math.clamp(operations / MANY_KEYS, 1, MAX_WRITES_PER_KEY));
         }
         return new TestSpec(
                 usual.workload(),
@@ -103,7 +103,7 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
         var groups = groups(nodes, program);
         Collections.shuffle(groups, random);
         return groups.stream()
-                .limit(random.nextInt(1, MOST_FAULTS + 1))
+                .limit(random.nextInt(1, MAX_FAULTS + 1))
                 .map(group -> group.get(random.nextInt(group.size())))
                 .collect(Collectors.joining("+"));
     }

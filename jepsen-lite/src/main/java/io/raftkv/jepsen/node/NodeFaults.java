@@ -52,7 +52,7 @@ final class NodeFaults implements Cluster {
     private final Map<String, LeaderIsolation> chases = new LinkedHashMap<>();
     private final RandomGenerator random;
     private final Deque<Long> senders = new ArrayDeque<>();
-    private final Set<String> struck = new HashSet<>();
+    private final Set<String> tookEffect = new HashSet<>();
 
     NodeFaults(EventQueue events, List<Node> nodes, long seed, Consumer<MessageRow> picture, Predicate<Node> cutPower) {
         this.cutPower = cutPower;
@@ -98,9 +98,9 @@ final class NodeFaults implements Cluster {
             senders.removeFirst();
         }
         chases.forEach((nemesis, chase) -> {
-            if (chase.strikes(from.id(), events.now())) {
+            if (chase.takesEffect(from.id(), events.now())) {
                 note(from.id(), from.name() + " is cut off", MessageRow.Change.NONE);
-                struck.add(nemesis);
+                tookEffect.add(nemesis);
             }
         });
     }
@@ -120,9 +120,9 @@ final class NodeFaults implements Cluster {
     private void carryOut(Step step) {
         String nemesis = step.nemesis();
         switch (step.fault()) {
-            case Fault.Kill(var target) -> strike(step, target, Node::kill, "killed", MessageRow.Change.STOPS);
+            case Fault.Kill(var target) -> affect(step, target, Node::kill, "killed", MessageRow.Change.STOPS);
             case Fault.PowerLoss(var target) -> losePower(step, select(target));
-            case Fault.Pause(var target) -> strike(step, target, Node::pause, "paused", MessageRow.Change.NONE);
+            case Fault.Pause(var target) -> affect(step, target, Node::pause, "paused", MessageRow.Change.NONE);
             case Fault.Restart(var target) -> restart(select(target));
             case Fault.Resume(var target) -> {
                 note(0, step.fault().text(), MessageRow.Change.NONE);
@@ -137,7 +137,7 @@ final class NodeFaults implements Cluster {
                 boolean isCut = step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping;
                 if (step.canStrike()
                         && (!isCut || !active.cuts().getLast().links().isEmpty())) {
-                    struck.add(nemesis);
+                    tookEffect.add(nemesis);
                 }
             }
         }
@@ -147,13 +147,13 @@ final class NodeFaults implements Cluster {
         return target.in(this).stream().map(id -> nodes.get(id.intValue() - 1)).toList();
     }
 
-    private void strike(Step step, Target target, Consumer<Node> fault, String what, MessageRow.Change change) {
+    private void affect(Step step, Target target, Consumer<Node> fault, String what, MessageRow.Change change) {
         for (Node node : select(target)) {
             if (node.isRunning()) {
                 note(node.id(), node.name() + " is " + what, change);
                 fault.accept(node);
                 if (step.canStrike()) {
-                    struck.add(step.nemesis());
+                    tookEffect.add(step.nemesis());
                 }
             }
         }
@@ -167,7 +167,7 @@ final class NodeFaults implements Cluster {
         }
         for (Node node : chosen) {
             if (cutPower.test(node) && running.contains(node) && step.canStrike()) {
-                struck.add(step.nemesis());
+                tookEffect.add(step.nemesis());
             }
         }
     }
@@ -195,7 +195,7 @@ final class NodeFaults implements Cluster {
     }
 
     boolean hasStruck(String nemesis) {
-        return struck.contains(nemesis);
+        return tookEffect.contains(nemesis);
     }
 
     boolean isCut(Link link) {

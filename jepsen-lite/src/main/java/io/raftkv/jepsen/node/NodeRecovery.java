@@ -60,7 +60,7 @@ record NodeRecovery(
             boolean isLast = events.now() - begun >= allowed.toNanos();
             List<Node> first = readFinally();
             List<Node> answered = workload.converges() && first.size() == nodes.size() ? confirm(first) : first;
-            // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
+            // Any node's answer can reveal a bug, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
             List<String> names = answered.stream().map(Node::name).toList();
@@ -106,7 +106,7 @@ record NodeRecovery(
             // Perhaps only one node serves; or all do, but abort writes that come at once.
             List<Node> asked = round % 2 == 0 ? nodes : List.of(nodes.get(round / 2 % nodes.size()));
             var aside = new Recorder(events::now);
-            events.excusePause();
+            events.ignorePause();
             clients.writeFinally(asked, aside, () -> hasWritten.set(true));
             runUntil.accept(() -> hasWritten.get() || clients.areIdle());
             if (hasWritten.get()) {
@@ -135,7 +135,7 @@ record NodeRecovery(
                     i < NodeWorkload.FINAL_TRIES * serving.size()
                             && kinds().unlucky().contains(kind);
                     i++) {
-                events.excusePause();
+                events.ignorePause();
                 clients.demonstrate(kind, serving.get(i % serving.size()));
                 runUntil.accept(clients::areIdle);
             }
@@ -157,7 +157,7 @@ record NodeRecovery(
     }
 
     private void awaitNextRound() {
-        events.excusePause();
+        events.ignorePause();
         runUntil.accept(events.hasPassed(BETWEEN_ROUNDS_NANOS));
     }
 
@@ -175,7 +175,7 @@ record NodeRecovery(
             if (!(checked.get() instanceof Verdict.Valid)) {
                 return answered;
             }
-            events.excusePause();
+            events.ignorePause();
             again.addAll(readFinally());
         }
         return answered.stream().filter(again::contains).toList();

@@ -135,12 +135,12 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     @Override
     public void runClientsAndFaults() {
         faults.restart(nodes);
-        events.excusePause();
+        events.ignorePause();
         for (Step step : plan.schedule().steps()) {
             events.at(step.at().toNanos(), () -> {
                 recorder.fault(step);
                 faults.inject(step);
-                events.excusePause();
+                events.ignorePause();
             });
         }
         clients.start();
@@ -171,7 +171,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     public void heal() {
         recorder.healed();
         faults.healAll();
-        events.excusePause();
+        events.ignorePause();
     }
 
     @Override
@@ -363,7 +363,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     }
 
     @Override
-    public Duration patience() {
+    public Duration timeout() {
         return world.patience();
     }
 

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 public record NodeWorld(Duration patience, boolean hurries, Consumer<String> progress) {
 
-    /** A world with the usual patience, which {@code -Draftkv.jepsen.patience} changes, in seconds. */
+    /** A world with the usual timeout, which {@code -Draftkv.jepsen.patience} changes, in seconds. */
     public static NodeWorld of(Consumer<String> progress) {
         return new NodeWorld(Duration.ofSeconds(Integer.getInteger("raftkv.jepsen.patience", 20)), false, progress);
     }
@@ -86,7 +86,7 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
      */
     public NodeResult run(Plan plan, BooleanSupplier isSearchOver) {
         var run = new NodeRun(plan, programOf(plan.spec()), this, isSearchOver);
-        var unused = Runner.run(run); // the retelling includes it
+        var unused = Runner.run(run); // the trace includes it
         return run.retelling();
     }
 

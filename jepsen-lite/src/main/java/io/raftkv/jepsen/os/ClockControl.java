@@ -40,5 +40,5 @@ public interface ClockControl {
     }
 
     /** Why clocks cannot be set; empty if they can. */
-    String objection();
+    String problem();
 }

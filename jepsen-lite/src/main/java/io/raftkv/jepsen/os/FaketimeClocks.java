@@ -250,7 +250,7 @@ public final class FaketimeClocks implements ClockControl {
     }
 
     @Override
-    public String objection() {
+    public String problem() {
         return library.isPresent()
                 ? ""
                 : "libfaketime is not installed: install it (Debian: apt-get install faketime), or use --clocks server";

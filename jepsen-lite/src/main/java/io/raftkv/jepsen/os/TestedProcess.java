@@ -24,7 +24,7 @@ public record TestedProcess(Process process, boolean isWrapped) {
     private static final long BETWEEN_LOOKS_NANOS = 2_000_000;
 
     /** An orphan that nobody reaps counts as alive for ever, although it holds nothing. */
-    private static final long ORPHAN_PATIENCE_NANOS = 2_000_000_000L;
+    private static final long ORPHAN_TIMEOUT_NANOS = 2_000_000_000L;
 
     /**
      * Starts the process without waiting for it.
@@ -80,7 +80,7 @@ public record TestedProcess(Process process, boolean isWrapped) {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        long end = System.nanoTime() + ORPHAN_PATIENCE_NANOS;
+        long end = System.nanoTime() + ORPHAN_TIMEOUT_NANOS;
         while (own.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
         }

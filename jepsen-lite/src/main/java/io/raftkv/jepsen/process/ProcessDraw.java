@@ -37,9 +37,9 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     public static final List<String> MOUNTING = List.of("disk-full", "power-loss", "power-loss-all");
 
     /** Its checker searches through the orders of operations on all keys, and runs out of time with more clients. */
-    private static final Map<String, Integer> MOST_CLIENTS = Map.of("kv", 4);
+    private static final Map<String, Integer> MAX_CLIENTS = Map.of("kv", 4);
 
-    private static final int MOST_FAULTS = 3;
+    private static final int MAX_FAULTS = 3;
     private static final int RACING_CLIENTS = 16;
 
     /** More than a new server answers. It limits the history on a fast machine. */
@@ -113,7 +113,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
         }
         return new TestSpec(
                 workload,
-                String.join("+", names.subList(0, Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1)))),
+                String.join("+", names.subList(0, Math.min(names.size(), random.nextInt(1, MAX_FAULTS + 1)))),
                 random.nextInt(8) == 0 ? 5 : 3,
                 clients(workload, random.nextInt(3, 13)),
                 50 << random.nextInt(4),
@@ -195,7 +195,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     }
 
     private static int clients(String workload, int wanted) {
-        return Math.min(wanted, MOST_CLIENTS.getOrDefault(workload, wanted));
+        return Math.min(wanted, MAX_CLIENTS.getOrDefault(workload, wanted));
     }
 
     /** The reason why a workload is impossible with a program; empty if it is possible. */

@@ -48,14 +48,14 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
             return first;
         }
         if (!startedQuickly(first)) {
-            return excused(first, "the machine is too slow for a verdict: ");
+            return asUnknown(first, "the machine is too slow for a verdict: ");
         }
         TestResult second = world.apply(first.spec());
         boolean failsAgain = second.findings().stream()
                 .anyMatch(finding -> first.findings().stream().anyMatch(finding::failsLike));
         return second.isViolated() && (isCertain(second) || (failsAgain && startedQuickly(second)))
                 ? second
-                : excused(first, "a second run did not confirm this, so the machine may be the cause: ");
+                : asUnknown(first, "a second run did not confirm this, so the machine may be the cause: ");
     }
 
     /** Whether the conclusion is independent of the machine. */
@@ -81,8 +81,8 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
         return !events.isEmpty() && events.getFirst().timeNanos() < QUICK_START.toNanos();
     }
 
-    private static TestResult excused(TestResult result, String excuse) {
-        String reason = result.history().events().isEmpty() ? "the run could not begin: " : excuse;
+    private static TestResult asUnknown(TestResult result, String prefix) {
+        String reason = result.history().events().isEmpty() ? "the run could not begin: " : prefix;
         var findings = result.findings().stream()
                 .map(finding -> dependsOnMachine(finding)
                         ? new Finding(

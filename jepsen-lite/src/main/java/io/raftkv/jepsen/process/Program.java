@@ -24,7 +24,7 @@ public sealed interface Program {
      * the {@code target} directory of the same build of {@code kv-server}. Servers then use the class archive that its
      * script has made there, which saves a second of processor time at each start.
      *
-     * @param changes directories with classes that replace those of the server, such as a planted mistake
+     * @param changes directories with classes that replace those of the server, such as an injected bug
      */
     record RaftKv(List<Path> changes) implements Program {
 

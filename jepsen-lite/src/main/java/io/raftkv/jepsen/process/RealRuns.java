@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class RealRuns {
 
-    /** The simulation finds half of all mistakes sooner, and its runs can be replayed. */
+    /** The simulation finds half of all bugs sooner, and its runs can be replayed. */
     private static final Duration FIRST = Duration.ofSeconds(5);
 
     /** The search lasts so many times as long as the real runs in it. */

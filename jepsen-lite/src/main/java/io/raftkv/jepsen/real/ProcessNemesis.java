@@ -56,30 +56,30 @@ public final class ProcessNemesis {
     }
 
     /** The reason why a fault is impossible with these processes; empty if it is possible. */
-    String objection(Fault fault) {
-        String objection = own.objection(fault);
-        if (!objection.isEmpty()) {
-            return objection;
+    String problem(Fault fault) {
+        String problem = own.problem(fault);
+        if (!problem.isEmpty()) {
+            return problem;
         }
         return switch (fault) {
             case Fault.OfKeyspaces any -> "faults of keyspaces need --world sim";
             case Fault.PowerLoss loss -> LoopDisks.whyImpossible(fault);
             case Fault.DiskFull full -> LoopDisks.whyImpossible(fault);
-            case Fault.Links(var conditions) -> network.objection(conditions);
-            case Fault.OneLink(var link, var conditions) -> network.objection(conditions);
-            case Fault.ClockDrift drift -> clocks.objection();
-            case Fault.ClockJump jump -> clocks.objection();
-            case Fault.ClockFreeze freeze -> clocks.objection();
-            case Fault.ClockStrobe strobe -> clocks.objection();
+            case Fault.Links(var conditions) -> network.problem(conditions);
+            case Fault.OneLink(var link, var conditions) -> network.problem(conditions);
+            case Fault.ClockDrift drift -> clocks.problem();
+            case Fault.ClockJump jump -> clocks.problem();
+            case Fault.ClockFreeze freeze -> clocks.problem();
+            case Fault.ClockStrobe strobe -> clocks.problem();
             case Fault.DiskSlow slow -> ONLY_SIMULATED;
             case Fault.DiskError error -> ONLY_SIMULATED;
             case Fault.DiskErrorOnce error -> ONLY_SIMULATED;
             case Fault.DiskLie lie -> ONLY_SIMULATED;
             case Fault.TornWrite torn -> ONLY_SIMULATED;
             case Fault.SnapshotNow now -> "real servers decide themselves when to create snapshots: use --world sim";
-            case Fault.ClientLinks links -> network.objectionToClientFaults();
-            case Fault.Partition partition -> network.objectionToCuts();
-            case Fault.Flapping flaps -> network.objectionToCuts();
+            case Fault.ClientLinks links -> network.problemWithClientFaults();
+            case Fault.Partition partition -> network.problemWithCuts();
+            case Fault.Flapping flaps -> network.problemWithCuts();
             default -> "";
         };
     }

@@ -93,7 +93,7 @@ public final class RealRun implements World, Retelling {
     public Optional<String> whyImpossible(Schedule schedule) {
         for (Step step : schedule.steps()) {
             String reason =
-                    step.isAction() ? target.faults().whyImpossible(step.nemesis()) : nemesis.objection(step.fault());
+                    step.isAction() ? target.faults().whyImpossible(step.nemesis()) : nemesis.problem(step.fault());
             if (!reason.isEmpty()) {
                 return Optional.of(step.nemesis() + " cannot be done here: " + reason);
             }

@@ -29,7 +29,7 @@ public final class Replay<R> {
     /** How many commands a replica applies after its snapshot. */
     private static final int AFTER_SNAPSHOT = 200;
 
-    private static final int QUESTIONS_PER_COMMAND = 4;
+    private static final int REQUESTS_PER_COMMAND = 4;
 
     /** The classes whose replicas were equal although they ran in different seconds. Each seed would otherwise wait. */
     private static final Set<Class<?>> SAME_A_SECOND_LATER = ConcurrentHashMap.newKeySet();
@@ -76,7 +76,7 @@ public final class Replay<R> {
 
     private Verdict judge(Map<Long, StateMachine<R>> members) {
         Class<?> type = Subject.stateOf(subject.fresh(1)).getClass();
-        Optional<Verdict> mistake = runFirst()
+        Optional<Verdict> bug = runFirst()
                 .or(() -> {
                     awaitAnotherTime(type);
                     return withoutSnapshot();
@@ -85,10 +85,10 @@ public final class Replay<R> {
                 .or(() -> RoundTrip.loss(subject, replica -> applyAll(replica, 0, first.size()))
                         .map(text -> invalid("snapshot", text)))
                 .or(() -> atTheEnd(members));
-        if (mistake.isEmpty()) {
+        if (bug.isEmpty()) {
             SAME_A_SECOND_LATER.add(type);
         }
-        return mistake.orElse(new Verdict.Valid("the members are equal, and so are replicas after each of the first "
+        return bug.orElse(new Verdict.Valid("the members are equal, and so are replicas after each of the first "
                 + first.size() + " of " + commands.size() + " commands, with and without snapshots"));
     }
 
@@ -150,9 +150,9 @@ public final class Replay<R> {
         for (int position = 0; position < first.size(); position += 1 + position / 2) {
             int taken = position;
             // A server loads a snapshot into a new state when it starts, and into a used one when it has fallen behind.
-            Optional<Verdict> mistake = restored(taken, 0).or(() -> restored(taken, (taken + 1) / 2));
-            if (mistake.isPresent()) {
-                return mistake;
+            Optional<Verdict> bug = restored(taken, 0).or(() -> restored(taken, (taken + 1) / 2));
+            if (bug.isPresent()) {
+                return bug;
             }
         }
         return Optional.empty();
@@ -227,7 +227,7 @@ public final class Replay<R> {
 
     private Seen look(StateMachine<R> replica, int position, String result) {
         var answers = new ArrayList<String>();
-        for (int i = 0; i < Math.min(QUESTIONS_PER_COMMAND, queries.size()); i++) {
+        for (int i = 0; i < Math.min(REQUESTS_PER_COMMAND, queries.size()); i++) {
             answers.add(answerTo(question(position, i), replica));
         }
         return new Seen(result, answers, Saved.of(replica));
@@ -245,7 +245,7 @@ public final class Replay<R> {
     }
 
     private Command<R> question(int position, int number) {
-        return queries.get((position * QUESTIONS_PER_COMMAND + number) % queries.size());
+        return queries.get((position * REQUESTS_PER_COMMAND + number) % queries.size());
     }
 
     private String textOf(R result, int position) {

@@ -1,5 +1,5 @@
 /**
- * Finds the mistakes of a user's state machine that make replicas differ. {@link io.raftkv.jepsen.replay.Replay} applies
+ * Finds the bugs of a user's state machine that make replicas differ. {@link io.raftkv.jepsen.replay.Replay} applies
  * the commands of a run to new replicas, some of which begin with a snapshot, and compares them after each command.
  * {@code Causes} says why they differ.
  */

@@ -22,7 +22,7 @@ public final class CiReport {
     public static final String JUNIT_FILE = "junit.xml";
 
     /** GitHub refuses a summary of more than 1 MiB. */
-    private static final int MOST_ROWS = 200;
+    private static final int MAX_ROWS = 200;
 
     private static final int MAX_TEXT = 150_000;
     private static final int LONGEST_EXPLANATION = 10_000;
@@ -139,7 +139,7 @@ public final class CiReport {
                 .element("th", "verdict")
                 .element("th", "seconds")
                 .close();
-        for (Row row : rows.subList(Math.max(0, rows.size() - MOST_ROWS), rows.size())) {
+        for (Row row : rows.subList(Math.max(0, rows.size() - MAX_ROWS), rows.size())) {
             html.open("tr")
                     .element("td", row.name())
                     .element("td", row.verdict())

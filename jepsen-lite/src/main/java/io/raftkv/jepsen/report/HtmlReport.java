@@ -204,7 +204,7 @@ public final class HtmlReport {
         if (!input.versions().isEmpty()) {
             section("versions", "The key on each member");
             html.element("p", "What the stores held when the violation was seen. Marked ⚠: the members differ.");
-            StoreMistake.table(html, input.versions());
+            StoreViolation.table(html, input.versions());
             html.close();
         }
     }
@@ -258,7 +258,7 @@ public final class HtmlReport {
                     .withoutLabel();
             if (withoutLabel > 0) {
                 html.text(" " + ValueText.count(withoutLabel, "fault has", "faults have")
-                        + " no label for want of room; the table of faults has them all.");
+                        + " no label for lack of space; the table of faults has them all.");
             }
         }
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The logs of all servers in one table, between the faults and the operations at fault. It needs lines that begin with their time. */
 final class LogTimeline {
     private static final Pattern TIMED = Pattern.compile(" *(-?\\d{1,9}\\.\\d{3}) s  (.*)");
-    private static final int MOST_LINES = 400;
+    private static final int MAX_LINES = 400;
     private static final int LONGEST_LINE = 400;
 
     private record Row(long nanos, String source, String text, String style) {}
@@ -60,13 +60,13 @@ final class LogTimeline {
                         .mapToLong(center -> Math.abs(center - row.nanos()))
                         .min()
                         .orElseThrow()))
-                .limit(MOST_LINES)
+                .limit(MAX_LINES)
                 .collect(Collectors.toSet());
         html.element(
                 "p",
                 "Times are those at which the tester read the lines, since the clients began."
-                        + (logged.size() > MOST_LINES
-                                ? " Shown are the " + MOST_LINES + " of " + logged.size() + " lines nearest to the "
+                        + (logged.size() > MAX_LINES
+                                ? " Shown are the " + MAX_LINES + " of " + logged.size() + " lines nearest to the "
                                         + (blamed.isEmpty() ? "end." : "violation.")
                                 : ""));
         Tables.open(

@@ -83,7 +83,7 @@ public final class RunDirectory {
         Map<String, String> configuration = configuration(saved);
         configuration.putAll(facts);
         String title = result.spec().workload() + " under " + saved.plan().faults();
-        KeyVersions versions = StoreMistake.versions(result.findings(), result.history(), retelling);
+        KeyVersions versions = StoreViolation.versions(result.findings(), result.history(), retelling);
         return new ReportInput(
                 title,
                 result.findings().stream().map(Finding::of).toList(),

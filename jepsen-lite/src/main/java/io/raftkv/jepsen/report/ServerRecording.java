@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class ServerRecording {
 
     /** More lines about the violation would hide the rest; the report has them all. */
-    private static final int MOST_LINES = 12;
+    private static final int MAX_LINES = 12;
 
     private ServerRecording() {}
 
@@ -38,7 +38,7 @@ public final class ServerRecording {
         var when = ViolationTime.of(findings, history);
         String found = violations.stream()
                 .flatMap(violation -> violation.explanation().lines())
-                .limit(MOST_LINES)
+                .limit(MAX_LINES)
                 .collect(Collectors.joining("\n\n"));
         var heading = new Recording.Heading(
                 title, "", found + "\n\n" + when.text() + " The rest of the run is left out.", "");

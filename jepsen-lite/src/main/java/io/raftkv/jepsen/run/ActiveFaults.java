@@ -69,7 +69,7 @@ public final class ActiveFaults {
 
     /**
      * Records a step, and returns the steps that a world carries out for it. A repair spares the servers that only other
-     * nemeses have hit, and is followed by the faults of clocks and disks that it would heal by mistake. For links, the
+     * nemeses have hit, and is followed by the faults of clocks and disks that it would heal unintentionally. For links, the
      * step itself is returned, and the other methods say what they must be like after it.
      */
     public List<Step> apply(Step step) {

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 public enum Conditions {
     /** The same in every run. */
     USUAL,
-    /** Chosen by the seed, because some mistakes need small logs, impatient clients or faults in quick succession. */
+    /** Chosen by the seed, because some bugs need small logs, impatient clients or faults in quick succession. */
     DRAWN;
 
     /**

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The test generator: draws a different test for each seed: workload, faults, numbers of servers and clients, rate, length and conditions.
- * Many mistakes show within seconds, but only under a combination that nobody would think of.
+ * Many bugs show within seconds, but only under a combination that nobody would think of.
  *
  * @param workload the only workload; null to draw one
  * @param nemesis the only faults, as in a {@link TestSpec}; null to draw some
@@ -51,7 +51,7 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
     /** They depend on time, so the faults of clocks are drawn as often as the common ones. */
     private static final Set<String> TIMED = Set.of("lease", "lock", "session", "stale-read");
 
-    private static final int MOST_FAULTS = 4;
+    private static final int MAX_FAULTS = 4;
 
     /**
      * The answers of the store can be wrong in more ways than everything else. The workload {@code kv} would repeat a part of
@@ -103,7 +103,7 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
         String drawnNemesis = faults(random, chosenWorkload);
         int nodes = anyOf(random, NODES);
         int clients = random.nextInt(1, 13);
-        int rate = 5 << random.nextInt(7); // some mistakes show only if no other request follows soon
+        int rate = 5 << random.nextInt(7); // some bugs show only if no other request follows soon
         long seconds = random.nextLong(10, 30);
         return new TestSpec(
                 chosenWorkload,
@@ -174,7 +174,7 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
         Collections.shuffle(names, random);
         return names.stream()
                 .distinct()
-                .limit(random.nextInt(1, MOST_FAULTS + 1))
+                .limit(random.nextInt(1, MAX_FAULTS + 1))
                 .collect(Collectors.joining("+"));
     }
 

@@ -83,10 +83,10 @@ public final class Examination {
      * @param reason text before the names of the missing ones
      */
     public static Verdict struckAll(List<Nemesis> nemeses, Schedule schedule, String reason) {
-        var struck = schedule.steps().stream().map(Step::nemesis).collect(Collectors.toSet());
+        var tookEffect = schedule.steps().stream().map(Step::nemesis).collect(Collectors.toSet());
         String missing = nemeses.stream()
                 .map(Nemesis::name)
-                .filter(name -> !struck.contains(name))
+                .filter(name -> !tookEffect.contains(name))
                 .distinct()
                 .collect(Collectors.joining(", "));
         return missing.isEmpty() ? new Verdict.Valid("as planned") : new Verdict.Unknown(reason + missing);

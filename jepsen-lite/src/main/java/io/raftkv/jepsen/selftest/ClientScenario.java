@@ -52,13 +52,13 @@ final class ClientScenario {
     /**
      * The connections of one client.
      *
-     * @param first the fates of its first calls
-     * @param rest the fate of all later ones
+     * @param first the faults of its first calls
+     * @param rest the faults of all later ones
      */
     record Script(List<CallFaults> first, CallFaults rest) {
         @Override
         public String toString() {
-            return first.stream().map(fate -> fate + ", ").collect(Collectors.joining()) + "then always " + rest;
+            return first.stream().map(callFaults -> callFaults + ", ").collect(Collectors.joining()) + "then always " + rest;
         }
     }
 
@@ -175,10 +175,10 @@ final class ClientScenario {
         return tested.await(list).orElseThrow().getLeasesList().stream().anyMatch(lease -> lease.getID() == id);
     }
 
-    /** Draws up to {@code most} of the fates, and one of {@code rests}. */
-    Script script(int most, List<CallFaults> fates, List<CallFaults> rests) {
+    /** Draws up to {@code most} of the faults, and one of {@code rests}. */
+    Script script(int most, List<CallFaults> possibleFaults, List<CallFaults> rests) {
         return new Script(
-                Stream.generate(() -> anyOf(fates))
+                Stream.generate(() -> anyOf(possibleFaults))
                         .limit(random.nextInt(most + 1))
                         .toList(),
                 anyOf(rests));
@@ -192,7 +192,7 @@ final class ClientScenario {
      * A client that begins with any server.
      *
      * @param scripted the methods whose calls follow the script; all others have good connections
-     * @param onCall gets the fate of each such call
+     * @param onCall gets the faults of each such call
      */
     KvClient client(Script script, Set<MethodDescriptor<?, ?>> scripted, Consumer<CallFaults> onCall) {
         var names = scripted.stream().map(MethodDescriptor::getFullMethodName).toList();
@@ -203,9 +203,9 @@ final class ClientScenario {
             if (!names.contains(method.getFullMethodName())) {
                 return CallFaults.GOOD;
             }
-            CallFaults fate = first.hasNext() ? first.next() : script.rest();
-            onCall.accept(fate);
-            return fate;
+            CallFaults callFaults = first.hasNext() ? first.next() : script.rest();
+            onCall.accept(callFaults);
+            return callFaults;
         });
     }
 

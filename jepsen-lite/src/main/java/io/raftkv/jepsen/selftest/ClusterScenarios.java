@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.selftest;
 
 import static io.raftkv.jepsen.selftest.ScenarioCluster.KEY;
-import static io.raftkv.jepsen.selftest.ScenarioCluster.PATIENCE;
+import static io.raftkv.jepsen.selftest.ScenarioCluster.TIMEOUT;
 
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
@@ -64,7 +64,7 @@ final class ClusterScenarios {
     /** Refusals that say something about the data, and are therefore answers. */
     private static final Set<String> TELLING_REFUSALS = Set.of(Accounts.NOT_ENABLED, ElectionChecker.NO_LEADER);
 
-    /** A log that may hold this much for a follower has room for all writes of a scenario. */
+    /** A log that may hold this much for a follower has space for all writes of a scenario. */
     private static final long AMPLE_LOG_BYTES = 1 << 20;
 
     private final ScenarioCluster tested;
@@ -188,7 +188,7 @@ final class ClusterScenarios {
         var steps = reachable.stream().<MembershipChange.Step>map(MembershipChange.Step.Remove::new);
         var change =
                 node.changeMembers(new MembershipChange(steps.toList(), MembershipChange.Safety.KEEP_LIVING_QUORUM));
-        simulation.runUntil(change::isDone, PATIENCE);
+        simulation.runUntil(change::isDone, TIMEOUT);
         return Set.copyOf(node.raft().configuration().voters()).equals(Set.of(leader, isolated))
                 ? Optional.of("S" + leader + " accepted the removal of all voters but itself and S" + isolated
                         + ", which it had not heard from for an election timeout; so it has no majority any more")
@@ -205,14 +205,14 @@ final class ClusterScenarios {
         tested.compactLog(leader);
         network.hold(Parcel.OfSnapshot.class::isInstance);
         network.heal();
-        simulation.runUntil(() -> network.held().stream().anyMatch(part -> part.to() == isolated), PATIENCE);
+        simulation.runUntil(() -> network.held().stream().anyMatch(part -> part.to() == isolated), TIMEOUT);
         Optional<Long> needed = entryAfterSnapshot(node, isolated);
         long term = node.raft().currentTerm();
         tested.compactLog(leader);
         return needed.filter(index -> node.raft().currentTerm() == term
                         && index < node.raft().log().firstIndex())
                 .map(index -> "S" + leader + " deleted entry " + index + ", which S" + isolated
-                        + " needs after the snapshot that it is receiving, although the log had room for it");
+                        + " needs after the snapshot that it is receiving, although the log had space for it");
     }
 
     private static Optional<Long> entryAfterSnapshot(RaftNode<?> leader, long follower) {
@@ -233,13 +233,13 @@ final class ClusterScenarios {
         cluster.ids().forEach(tested::isolate);
         simulation.runFor(OUTAGE);
         cluster.network().heal();
-        simulation.runUntil(() -> !cluster.leaders().isEmpty(), PATIENCE);
+        simulation.runUntil(() -> !cluster.leaders().isEmpty(), TIMEOUT);
         simulation.runFor(Duration.ofSeconds(1));
         var renewal = Etcd.keepAlive(granted.get().getID());
         return tested.answerTo(leader, store -> store.keepAlive(renewal))
                 .filter(renewed -> renewed.getTTL() <= 0)
                 .filter(ended ->
-                        simulation.now() - begun < OUTAGE.plus(PATIENCE).toNanos())
+                        simulation.now() - begun < OUTAGE.plus(TIMEOUT).toNanos())
                 .map(ended -> "a lease of " + LEASE.toSeconds() + " s ended in an outage of " + OUTAGE.toSeconds()
                         + " s, during which there was no leader to renew it")
                 .or(() -> leaseInClockJump(leader));

@@ -79,7 +79,7 @@ record ExpiryScenario(ScenarioCluster tested) {
         }
         tested.cluster().ids().forEach(tested.cluster()::crash);
         tested.cluster().ids().forEach(tested.cluster()::restart);
-        tested.simulation().runFor(ScenarioCluster.PATIENCE);
+        tested.simulation().runFor(ScenarioCluster.TIMEOUT);
         return wrongTime(ids.getFirst(), LONG.minus(AFTER_CHECKPOINT)).or(() -> wrongTime(ids.getLast(), LONG));
     }
 
@@ -88,7 +88,7 @@ record ExpiryScenario(ScenarioCluster tested) {
         return tested.answerTo(tested.leader(), store -> store.timeToLive(look))
                 .map(LeaseTimeToLiveResponse::getTTL)
                 .filter(left -> left
-                                < due.minus(ScenarioCluster.PATIENCE.multipliedBy(2))
+                                < due.minus(ScenarioCluster.TIMEOUT.multipliedBy(2))
                                         .toSeconds()
                         || left > due.toSeconds() + TOLERANCE_SECONDS)
                 .map(left -> "a lease had " + due.toSeconds() + " s left before all servers restarted, and " + left

@@ -25,13 +25,13 @@ record LeaseScenario(ClientScenario scenario) {
     void begin() {
         var methods =
                 Set.<MethodDescriptor<?, ?>>of(LeaseGrpc.getLeaseGrantMethod(), LeaseGrpc.getLeaseKeepAliveMethod());
-        var fates = List.of(CallFaults.GOOD, LATE, LATE, CallFaults.REFUSED, CallFaults.resetAfterResponses(0));
+        var possibleFaults = List.of(CallFaults.GOOD, LATE, LATE, CallFaults.REFUSED, CallFaults.resetAfterResponses(0));
         for (int number = 0; number < CLIENTS; number++) {
             Script script =
-                    scenario.script(3, fates, List.of(CallFaults.GOOD, LATE, CallFaults.REFUSED, CallFaults.REFUSED));
+                    scenario.script(3, possibleFaults, List.of(CallFaults.GOOD, LATE, CallFaults.REFUSED, CallFaults.REFUSED));
             var lastSent = new AtomicLong();
-            KvClient client = scenario.client(script, methods, fate -> {
-                if (!fate.equals(CallFaults.REFUSED)) {
+            KvClient client = scenario.client(script, methods, callFaults -> {
+                if (!callFaults.equals(CallFaults.REFUSED)) {
                     lastSent.set(scenario.simulation().now());
                 }
             });

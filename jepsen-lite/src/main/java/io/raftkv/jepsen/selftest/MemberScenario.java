@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberScenario {
 
     /** The id of a machine that no fault adds. */
-    private static final long NEWCOMER = 900;
+    private static final long JOINING_MEMBER = 900;
 
     private static final String FIRST_URL = "http://127.0.0.1:1";
     private static final String SECOND_URL = "http://127.0.0.1:2";
@@ -62,7 +62,7 @@ final class MemberScenario {
 
     /** Returns the first wrong answer. */
     Optional<String> run() {
-        var unused = (random.nextInt(3) == 0 ? promoteNewcomer() : add())
+        var unused = (random.nextInt(3) == 0 ? promoteJoiningMember() : add())
                 .flatMap(this::update)
                 .flatMap(this::remove);
         return Optional.ofNullable(wrong);
@@ -81,18 +81,18 @@ final class MemberScenario {
     }
 
     /** This learner is added below the API, because a simulated machine cannot take the id that the service chooses. */
-    private Optional<Long> promoteNewcomer() {
-        cluster.add(NEWCOMER);
-        var learner = new MembershipChange.Step.AddLearner(NEWCOMER, SimulatedCluster.addressOf(NEWCOMER));
+    private Optional<Long> promoteJoiningMember() {
+        cluster.add(JOINING_MEMBER);
+        var learner = new MembershipChange.Step.AddLearner(JOINING_MEMBER, SimulatedCluster.addressOf(JOINING_MEMBER));
         var unused = tested.await(cluster.node(tested.leader()).changeMembers(MembershipChange.of(learner)));
         tested.simulation().runFor(Duration.ofSeconds(1)); // to catch up
-        var request = MemberPromoteRequest.newBuilder().setID(NEWCOMER);
+        var request = MemberPromoteRequest.newBuilder().setID(JOINING_MEMBER);
         return change(
                         ClusterGrpc.getMemberPromoteMethod(),
                         request.build(),
                         MemberPromoteResponse::getMembersList,
-                        has(NEWCOMER, member -> !member.getIsLearner()))
-                .map(promoted -> NEWCOMER);
+                        has(JOINING_MEMBER, member -> !member.getIsLearner()))
+                .map(promoted -> JOINING_MEMBER);
     }
 
     private Optional<Long> update(long id) {
@@ -157,7 +157,7 @@ final class MemberScenario {
         SimulatedNetwork network = cluster.network();
         network.hold(parcel -> parcel instanceof Parcel.OfMessage(var message)
                 && (asksLeader ? carriesChange(message) : message instanceof ForwardedChange));
-        tested.simulation().runUntil(() -> response.isDone() || !network.held().isEmpty(), ScenarioCluster.PATIENCE);
+        tested.simulation().runUntil(() -> response.isDone() || !network.held().isEmpty(), ScenarioCluster.TIMEOUT);
         if (asksLeader && random.nextBoolean()) {
             network.held().forEach(network::drop); // only the leader has the entry
             tested.isolate(leader);

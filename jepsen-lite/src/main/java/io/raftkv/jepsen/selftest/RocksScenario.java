@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RocksScenario {
     private static final byte[] ALPHABET = {0, 1, 'a', (byte) 0xff};
-    private static final long ROOM_BYTES = 1L << 30;
+    private static final long FREE_BYTES = 1L << 30;
     private static final long ID = 7;
 
     /** Has the keys of {@link #ID}, and must not be affected by it. */
@@ -91,8 +91,8 @@ final class RocksScenario {
             } catch (StorageException impossible) {
                 return new Verdict.Unknown(String.valueOf(impossible.getMessage()));
             }
-            if (temp.path().toFile().getUsableSpace() < ROOM_BYTES) {
-                return new Verdict.Unknown("the drill needs 1 GiB of free space for temporary files");
+            if (temp.path().toFile().getUsableSpace() < FREE_BYTES) {
+                return new Verdict.Unknown("this check needs 1 GiB of free space for temporary files");
             }
             int crashes = 0;
             for (boolean isShared : List.of(false, true)) {
@@ -110,7 +110,7 @@ final class RocksScenario {
             }
             return new Verdict.Valid("RocksDB answered like a sorted map, also after " + crashes + " power losses");
         } catch (HarnessException | UncheckedIOException impossible) {
-            return new Verdict.Unknown("the drill needs a directory for temporary files: " + impossible.getMessage());
+            return new Verdict.Unknown("this check needs a directory for temporary files: " + impossible.getMessage());
         }
     }
 

@@ -33,7 +33,7 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
     static final String KEY = "drill";
 
     /** Longer than a server lets a request wait. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final int WRITES_AT_ONCE = 10;
 
@@ -60,7 +60,7 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
         var servers = new SimulatedServers(simulation, 3, build, SimulatedRun.usualTrace());
         servers.heal(); // no resets but those of the scripts
         try {
-            simulation.runUntil(() -> !servers.cluster().leaders().isEmpty(), PATIENCE);
+            simulation.runUntil(() -> !servers.cluster().leaders().isEmpty(), TIMEOUT);
             simulation.runFor(Duration.ofSeconds(1));
             return of(simulation, servers)
                     .map(scenario)
@@ -123,7 +123,7 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
 
     /** The same for a request that has been sent. */
     <T> Optional<T> await(CompletableFuture<T> answer) {
-        simulation.runUntil(answer::isDone, PATIENCE);
+        simulation.runUntil(answer::isDone, TIMEOUT);
         return answer.state() == Future.State.SUCCESS ? Optional.of(answer.resultNow()) : Optional.empty();
     }
 }

@@ -6,7 +6,7 @@ import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.ScenarioTests;
 import io.raftkv.jepsen.sim.SimulatedServers;
-import io.raftkv.raft.sim.CrashDrill;
+import io.raftkv.raft.sim.CrashScenario;
 import io.raftkv.raft.sim.Simulation;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +61,7 @@ public final class SimulatedSelfTests implements ScenarioTests {
     }
 
     private static Verdict crashPoints(long seed) {
-        var result = CrashDrill.run(seed, /* isHosted= */ SelfTest.CRASH_POINTS.round(seed) % 2 == 0);
+        var result = CrashScenario.run(seed, /* isHosted= */ SelfTest.CRASH_POINTS.round(seed) % 2 == 0);
         return result.failure() == null
                 ? new Verdict.Valid(
                         result.restarts() + " restarts after crashes between two disk operations lost nothing")

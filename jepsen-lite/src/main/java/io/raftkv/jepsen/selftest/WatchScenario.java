@@ -49,7 +49,7 @@ final class WatchScenario {
         write(WRITES, scenario.random().nextInt(3) == 0 ? scenario.random().nextInt(1, WRITES) : -1);
         scenario.atEnd(() ->
                 scenario.require(changes.size() >= WRITES / 2, () -> "a cluster without faults has stopped writing"));
-        var fates = List.of(
+        var possibleFaults = List.of(
                 CallFaults.REFUSED,
                 CallFaults.resetAfterResponses(0),
                 CallFaults.resetAfterResponses(1),
@@ -61,7 +61,7 @@ final class WatchScenario {
                         Long.MAX_VALUE,
                         Duration.ofMillis(200).toNanos()));
         for (int number = 0; number < CLIENTS; number++) {
-            Script script = scenario.script(4, fates, List.of(CallFaults.GOOD));
+            Script script = scenario.script(4, possibleFaults, List.of(CallFaults.GOOD));
             scenario.within(WRITING.dividedBy(2), () -> new Reader(script).begin());
         }
     }
@@ -128,7 +128,7 @@ final class WatchScenario {
         }
 
         void begin() {
-            KvClient client = scenario.client(script, Set.of(WatchGrpc.getWatchMethod()), fate -> {});
+            KvClient client = scenario.client(script, Set.of(WatchGrpc.getWatchMethod()), callFaults -> {});
             var unused = client.watchAsync(watch).whenComplete((watcher, failure) -> {
                 end = failure;
                 if (failure == null) {

@@ -44,11 +44,11 @@ record WriteScenario(ClientScenario scenario) {
     }
 
     void begin() {
-        var fates = List.of(
+        var possibleFaults = List.of(
                 CallFaults.REFUSED, LOST, LOST, CallFaults.SILENT, CallFaults.delayedBy(Duration.ofMillis(300)));
         for (int number = 0; number < CLIENTS; number++) {
-            var script = scenario.script(3, fates, List.of(CallFaults.GOOD, CallFaults.GOOD, CallFaults.REFUSED, LOST));
-            KvClient client = scenario.client(script, METHODS, fate -> {});
+            var script = scenario.script(3, possibleFaults, List.of(CallFaults.GOOD, CallFaults.GOOD, CallFaults.REFUSED, LOST));
+            KvClient client = scenario.client(script, METHODS, callFaults -> {});
             var spread = scenario.anyOf(List.of(Duration.ofNanos(1), Duration.ofSeconds(3)));
             for (int write = scenario.random().nextInt(WRITES); write >= 0; write--) {
                 String key = "write/" + number + "/" + write;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class AnswerWatch {
 
     /** Longer than any workload waits on purpose. A lost read is only repeated after an election timeout, which is added. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** An operation inside a server. Its process and the time of its invocation identify it in the history. */
     private static final class Asked {
@@ -129,8 +129,8 @@ final class AnswerWatch {
         servers.keySet().removeIf(server -> !runs(server));
         servers.forEach((server, waiting) -> {
             long waited = simulation.now() - Math.max(stable.since(server), waiting.oldestSince);
-            Duration patience = PATIENCE.plus(server.raft().config().electionTimeout());
-            if (!waiting.operations.isEmpty() && waited > patience.toNanos()) {
+            Duration timeout = TIMEOUT.plus(server.raft().config().electionTimeout());
+            if (!waiting.operations.isEmpty() && waited > timeout.toNanos()) {
                 waiting.operations.getFirst().stableSince = stable.since(server);
             }
         });

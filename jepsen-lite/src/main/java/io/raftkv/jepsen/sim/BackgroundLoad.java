@@ -52,10 +52,10 @@ final class BackgroundLoad {
      * @param isLoyal whether it stays with one server as long as that runs, even if it is cut off from all others
      */
     BooleanSupplier come(int requestsPerSecond, boolean isLoyal) {
-        var newcomers = new Visit(requestsPerSecond, isLoyal);
-        visit = newcomers;
-        newcomers.ask();
-        return () -> newcomers.wasRefused;
+        var joiningMembers = new Visit(requestsPerSecond, isLoyal);
+        visit = joiningMembers;
+        joiningMembers.ask();
+        return () -> joiningMembers.wasRefused;
     }
 
     /** Stops the crowd. */

@@ -9,7 +9,7 @@ import io.raftkv.server.state.StoreLimits;
 
 /**
  * The build of the simulated server. {@link #CORRECT} is the released one. Other builds, each with one deliberate
- * mistake, test the tester.
+ * bug, test the tester.
  */
 public interface Build {
 

@@ -94,8 +94,8 @@ final class KeyspaceLosses {
     private Optional<MembershipChange> accept(MembershipChange change) {
         var steps = new ArrayList<>(change.steps());
         steps.removeIf(Step.Remove.class::isInstance);
-        List<Long> newcomers = steps.stream().map(this::machineOf).toList();
-        if (!servers.operator().hasBegun() || newcomers.stream().anyMatch(removed::contains)) {
+        List<Long> joiningMembers = steps.stream().map(this::machineOf).toList();
+        if (!servers.operator().hasBegun() || joiningMembers.stream().anyMatch(removed::contains)) {
             return Optional.empty();
         }
         List<Long> named = change.steps().stream()
@@ -107,11 +107,11 @@ final class KeyspaceLosses {
         }
         Set<Long> members = servers.members().orElse(Configuration.NONE).members();
         boolean hasSpare =
-                Stream.concat(members.stream(), newcomers.stream()).distinct().count() > ENOUGH_MACHINES;
+                Stream.concat(members.stream(), joiningMembers.stream()).distinct().count() > ENOUGH_MACHINES;
         Optional<Long> leaver = servers.machinesFrom(new Target.Server(named.getFirst())).stream()
                 .map(KeyspaceMachine::id)
                 .filter(id -> hasSpare || named.equals(List.of(id)))
-                .filter(id -> members.contains(id) && !newcomers.contains(id) && canLose(List.of(id)))
+                .filter(id -> members.contains(id) && !joiningMembers.contains(id) && canLose(List.of(id)))
                 .findFirst();
         if (leaver.isEmpty()) {
             return Optional.empty();

@@ -178,7 +178,7 @@ final class KeyspaceMachine implements LocalReplicas {
         stores.remove(replica);
     }
 
-    /** All machines have the same room, so that faults of disks do not move replicas long after their end. */
+    /** All machines have the same free space, so that faults of disks do not move replicas long after their end. */
     @Override
     public long roomBytes() {
         return 1L << 30;

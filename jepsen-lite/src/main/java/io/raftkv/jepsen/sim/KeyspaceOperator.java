@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyspaceOperator {
 
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** How often a move is requested, if it is refused. */
     private static final int MOVE_ATTEMPTS = 25;
@@ -205,7 +205,7 @@ final class KeyspaceOperator {
 
     private void ask() {
         Request request = requests.peek();
-        if (request == null || (!underWay.isDone() && simulation.now() - askedAt < PATIENCE_NANOS)) {
+        if (request == null || (!underWay.isDone() && simulation.now() - askedAt < TIMEOUT_NANOS)) {
             return;
         }
         var cluster = servers.cluster();

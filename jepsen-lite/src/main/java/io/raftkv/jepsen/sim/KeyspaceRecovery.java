@@ -54,7 +54,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 .or(this::loseLeaderAtRest)
                 .map(this::violation)
                 .or(() -> servers.catalog().keyspaces().stream()
-                        .flatMap(keyspace -> excuseOf(keyspace).stream())
+                        .flatMap(keyspace -> justificationOf(keyspace).stream())
                         .findFirst()
                         .map(Verdict.Unknown::new))
                 .orElse(null);
@@ -64,7 +64,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
      * Why no server can make a keyspace recover, if that is so. Losses are chosen so that all keyspaces survive them, but
      * a machine that is damaged or about to be removed may still run, and get new replicas.
      */
-    Optional<String> excuseOf(Keyspace keyspace) {
+    Optional<String> justificationOf(Keyspace keyspace) {
         return keyspace.term() > 0
                         && servers.keyspace(keyspace.group()).dependsOnDoomedReplica(servers.losses()::isGone)
                 ? Optional.of(nameOf(keyspace) + " needs a replica that began on a machine that was about to be lost")
@@ -74,7 +74,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
     /** The keyspaces that must recover. */
     private Stream<Keyspace> keyspaces() {
         return servers.catalog().keyspaces().stream()
-                .filter(keyspace -> excuseOf(keyspace).isEmpty());
+                .filter(keyspace -> justificationOf(keyspace).isEmpty());
     }
 
     private Optional<Flaw> flaw() {
@@ -100,7 +100,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
     /** {@code open} are the machines that can take replicas. */
     private Optional<Flaw> flawOf(Keyspace keyspace, Configuration machines, List<Long> open) {
         String it = nameOf(keyspace);
-        if (keyspace.founders().isEmpty() && 2 * open.size() <= keyspace.wantedReplicas()) {
+        if (keyspace.initialMembers().isEmpty() && 2 * open.size() <= keyspace.wantedReplicas()) {
             return Optional.empty();
         }
         SortedMap<Long, KeyspaceMachine.Running> replicas = replicasOf(keyspace);
@@ -116,8 +116,8 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 || members.voters().size() != listed.size()) {
             return flaw("wrong voters", it + " has the members " + members + ", but the voters should be " + listed);
         }
-        boolean hasRoom = hasRoom(keyspace, open);
-        if (listed.size() > keyspace.wantedReplicas() || (hasRoom && listed.size() < keyspace.wantedReplicas())) {
+        boolean hasSpace = hasSpace(keyspace, open);
+        if (listed.size() > keyspace.wantedReplicas() || (hasSpace && listed.size() < keyspace.wantedReplicas())) {
             return flaw("wrong voters", it + " has " + listed.size() + " voters, not " + keyspace.wantedReplicas());
         }
         if (keyspace.replicas().stream().map(Assignment::machine).distinct().count() < listed.size()) {
@@ -129,7 +129,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
             if (!machines.contains(replica.machine())) {
                 return flaw("misplaced", there + ", which is no longer a member");
             }
-            if (hasRoom && !open.contains(replica.machine())) {
+            if (hasSpace && !open.contains(replica.machine())) {
                 return flaw("misplaced", there + ", which is drained");
             }
             if (replica.isLost() || (replica.isLeaving() && open.size() >= keyspace.wantedReplicas())) {
@@ -251,7 +251,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                         .filter(other -> other.machine() != machine)
                         .count()
                 >= keyspace.wantedReplicas();
-        return replica == null || (!hasSuccessor && !hasRoom(keyspace, open));
+        return replica == null || (!hasSuccessor && !hasSpace(keyspace, open));
     }
 
     private List<Long> openAmong(Configuration members) {
@@ -260,7 +260,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 .toList();
     }
 
-    private static boolean hasRoom(Keyspace keyspace, List<Long> open) {
+    private static boolean hasSpace(Keyspace keyspace, List<Long> open) {
         return open.stream().anyMatch(id -> keyspace.replicaOn(id) == null);
     }
 

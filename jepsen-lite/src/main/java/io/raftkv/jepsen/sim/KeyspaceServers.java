@@ -308,8 +308,8 @@ final class KeyspaceServers implements Servers<Attempt> {
         keyspaces.forEach((group, keyspace) -> {
             Keyspace listed = catalog.keyspace(group);
             if (listed == null
-                    || listed.founders().isEmpty()
-                    || recovery.excuseOf(listed).isPresent()) {
+                    || listed.initialMembers().isEmpty()
+                    || recovery.justificationOf(listed).isPresent()) {
                 workload.giveUp(keyspace.label());
             } else {
                 recovered.add(keyspace.label());

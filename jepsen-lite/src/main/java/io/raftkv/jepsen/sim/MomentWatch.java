@@ -19,12 +19,12 @@ final class MomentWatch {
         var watch = new MomentWatch(simulation, action);
         long snapshotParts = cluster.network().deliveredSnapshotParts();
         switch (moment) {
-            case AT_ONCE -> watch.strike();
-            case ELECTION -> cluster.atNextElection(watch::strike);
+            case AT_ONCE -> watch.injection();
+            case ELECTION -> cluster.atNextElection(watch::injection);
             case SNAPSHOT -> watch.lookFor(() -> cluster.network().deliveredSnapshotParts() > snapshotParts);
             case MEMBERSHIP_CHANGE -> watch.lookFor(() -> isAnyJoint(cluster));
         }
-        simulation.schedule(Moment.LONGEST_WAIT.toNanos(), watch::strike);
+        simulation.schedule(Moment.LONGEST_WAIT.toNanos(), watch::injection);
     }
 
     private MomentWatch(Simulation simulation, Runnable action) {
@@ -40,13 +40,13 @@ final class MomentWatch {
 
     private void lookFor(BooleanSupplier hasCome) {
         if (isOver || hasCome.getAsBoolean()) {
-            strike();
+            injection();
         } else {
             simulation.schedule(PAUSE_NANOS, () -> lookFor(hasCome));
         }
     }
 
-    private void strike() {
+    private void injection() {
         if (!isOver) {
             isOver = true;
             action.run();

@@ -129,14 +129,14 @@ final class OwnServers<R> implements Servers<Command<R>> {
             if (!Accidents.include(e.getClass().getName())) {
                 throw e; // of the user's own class, so a refusal and no accident
             }
-            var mistake = new IllegalStateException(
+            var bug = new IllegalStateException(
                     "the query '" + Answers.nameOf(query) + "' threw " + Causes.of(e)
-                            + "\n  if that is no mistake, return an answer that says what is wrong, or throw an exception of your own class",
+                            + "\n  if that is no bug, return an answer that says what is wrong, or throw an exception of your own class",
                     e);
             simulation.schedule(0, () -> {
-                throw mistake; // ends the run, where it would otherwise be only an unknown outcome
+                throw bug; // ends the run, where it would otherwise be only an unknown outcome
             });
-            throw mistake;
+            throw bug;
         }
     }
 

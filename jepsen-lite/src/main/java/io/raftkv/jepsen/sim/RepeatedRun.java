@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class RepeatedRun implements Retelling {
 
     /** A recording has at most about this many events, the last ones, so that a report stays small. */
-    private static final int MOST_EVENTS = 10_000;
+    private static final int MAX_EVENTS = 10_000;
 
     private final Consumer<Trace> again;
     private final BiFunction<String, Long, KeyVersions> versions;
@@ -52,9 +52,9 @@ public final class RepeatedRun implements Retelling {
     public String recording(long from, long to, Recording.Heading heading, List<Trace.Event> notes) {
         List<Trace.Event> steps = events(from, to);
         long begin = from;
-        if (steps.size() > MOST_EVENTS) {
+        if (steps.size() > MAX_EVENTS) {
             // Once more, because a recording must begin with the states of the servers.
-            begin = steps.get(steps.size() - MOST_EVENTS).time();
+            begin = steps.get(steps.size() - MAX_EVENTS).time();
             steps = events(begin, to);
         }
         if (steps.stream().noneMatch(Trace.Event.Started.class::isInstance)) {

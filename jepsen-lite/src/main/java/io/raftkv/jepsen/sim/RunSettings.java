@@ -20,11 +20,11 @@ import java.util.random.RandomGenerator;
  *
  * @param servers changes the usual configuration of a server
  * @param stores the limits of the stores
- * @param patience how long a client waits for an answer
+ * @param timeout how long a client waits for an answer
  * @param loyal this many clients, the first ones, always use the same server
  * @param crowd how many requests extra clients send in a second, all to the same server
  */
-record RunSettings(UnaryOperator<RaftNodeConfig> servers, StoreLimits stores, Duration patience, int loyal, int crowd) {
+record RunSettings(UnaryOperator<RaftNodeConfig> servers, StoreLimits stores, Duration timeout, int loyal, int crowd) {
 
     /** Clients wait for 2 s and choose another server for each request. */
     static final RunSettings USUAL =

@@ -66,7 +66,7 @@ final class SimulatedChannel extends ManagedChannel {
     private final Simulation simulation;
     private final Executor client;
     private final Supplier<@Nullable Port> server;
-    private final Function<MethodDescriptor<?, ?>, CallFaults> fates;
+    private final Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults;
     private boolean isShutdown;
 
     /**
@@ -74,17 +74,17 @@ final class SimulatedChannel extends ManagedChannel {
      *
      * @param client runs the client's side of the calls
      * @param server null while the server cannot be reached
-     * @param fates asked once for each call
+     * @param possibleFaults asked once for each call
      */
     SimulatedChannel(
             Simulation simulation,
             Executor client,
             Supplier<@Nullable Port> server,
-            Function<MethodDescriptor<?, ?>, CallFaults> fates) {
+            Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults) {
         this.simulation = simulation;
         this.client = client;
         this.server = server;
-        this.fates = fates;
+        this.possibleFaults = possibleFaults;
     }
 
     @Override
@@ -140,7 +140,7 @@ final class SimulatedChannel extends ManagedChannel {
         private @Nullable ServerEnd serverEnd;
         private @Nullable Metadata headers;
         private Metadata trailers = new Metadata();
-        private CallFaults fate = CallFaults.GOOD;
+        private CallFaults callFaults = CallFaults.GOOD;
         private long wantedResponses;
         private long deliveredResponses;
         private boolean isHalfClosePending;
@@ -159,8 +159,8 @@ final class SimulatedChannel extends ManagedChannel {
         @SuppressWarnings("unchecked") // R and S stand for whatever types the server uses
         public void start(ClientCall.Listener<A> newListener, Metadata sent) {
             listener = newListener;
-            fate = port == null ? CallFaults.REFUSED : fates.apply(method);
-            if (port == null || fate.equals(CallFaults.REFUSED)) {
+            callFaults = port == null ? CallFaults.REFUSED : possibleFaults.apply(method);
+            if (port == null || callFaults.equals(CallFaults.REFUSED)) {
                 abort(Status.UNAVAILABLE.withDescription("the connection was refused"));
                 return;
             }
@@ -173,8 +173,8 @@ final class SimulatedChannel extends ManagedChannel {
             serverEnd = new ServerEnd(port.process(), (ServerMethodDefinition<R, S>) served, sent);
             wakeServer();
             simulation.schedule(KEEP_ALIVE_NANOS, this::keepAlive);
-            if (fate.isResetInTime()) {
-                simulation.schedule(fate.lifetimeNanos(), () -> abort(RESET));
+            if (callFaults.isResetInTime()) {
+                simulation.schedule(callFaults.lifetimeNanos(), () -> abort(RESET));
             }
             long left = options.getDeadline() == null
                     ? Long.MAX_VALUE
@@ -245,10 +245,10 @@ final class SimulatedChannel extends ManagedChannel {
         private void wakeClient() {
             if (!isDue) {
                 isDue = true;
-                if (fate.delayNanos() == 0) {
+                if (callFaults.delayNanos() == 0) {
                     client.execute(this::deliverResponses);
                 } else {
-                    simulation.schedule(fate.delayNanos(), () -> client.execute(this::deliverResponses));
+                    simulation.schedule(callFaults.delayNanos(), () -> client.execute(this::deliverResponses));
                 }
             }
         }
@@ -260,12 +260,12 @@ final class SimulatedChannel extends ManagedChannel {
                 headers = null;
                 listener.onHeaders(arrived);
             }
-            while (!isOver && wantedResponses > 0 && !responses.isEmpty() && deliveredResponses < fate.responses()) {
+            while (!isOver && wantedResponses > 0 && !responses.isEmpty() && deliveredResponses < callFaults.responses()) {
                 wantedResponses--;
                 deliveredResponses++;
                 listener.onMessage(responses.remove());
             }
-            if (deliveredResponses == fate.responses() && (status != null || !responses.isEmpty())) {
+            if (deliveredResponses == callFaults.responses() && (status != null || !responses.isEmpty())) {
                 abort(RESET);
             }
             if (!isOver && status != null && responses.isEmpty()) {

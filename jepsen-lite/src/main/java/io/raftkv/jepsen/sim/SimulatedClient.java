@@ -144,7 +144,7 @@ final class SimulatedClient<A extends Invocation> {
             var unused = answer.whenComplete(
                     (value, failure) -> carry(Way.ANSWERS, () -> finish(operation, outcome, value, failure)));
         });
-        simulation.schedule(settings.patience().toNanos(), () -> {
+        simulation.schedule(settings.timeout().toNanos(), () -> {
             if (!outcome.isDone()) {
                 process.timeOut();
                 behaviour.ended(client, operation, null);

@@ -104,7 +104,7 @@ final class SimulatedMachine {
                 LIMITS,
                 ClientLimits.DEFAULTS,
                 STREAMS,
-                ServerConfig.Upkeep.DEFAULTS,
+                ServerConfig.Maintenance.DEFAULTS,
                 AUTH);
         this.first = Replica.open(
                 settings, resources(new Lifecycle(), tokens, SimulatedMachine::unobserved, Hosting.FIRST), node, store);

@@ -69,7 +69,7 @@ public final class SimulatedRun<A extends Invocation> {
     private final ClientNetwork clientNetwork;
 
     /** For each start of a fault, whether it took effect. */
-    private final Map<String, List<BooleanSupplier>> strikes = new HashMap<>();
+    private final Map<String, List<BooleanSupplier>> takesEffect = new HashMap<>();
 
     private final TookEffect effects = new TookEffect();
 
@@ -240,7 +240,7 @@ public final class SimulatedRun<A extends Invocation> {
             tookEffect = injectIntoService(fault);
         }
         if (step.canStrike()) {
-            strikes.computeIfAbsent(step.nemesis(), name -> new ArrayList<>()).add(tookEffect);
+            takesEffect.computeIfAbsent(step.nemesis(), name -> new ArrayList<>()).add(tookEffect);
         }
     }
 
@@ -279,7 +279,7 @@ public final class SimulatedRun<A extends Invocation> {
     }
 
     boolean hasStruck(String nemesis) {
-        return strikes.getOrDefault(nemesis, List.of()).stream().anyMatch(BooleanSupplier::getAsBoolean);
+        return takesEffect.getOrDefault(nemesis, List.of()).stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     /**

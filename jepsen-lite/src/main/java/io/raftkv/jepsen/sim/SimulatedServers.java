@@ -72,7 +72,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class SimulatedServers implements Servers<Attempt> {
     /** How long a client waits for a lock. */
-    private static final Duration LOCK_PATIENCE = Duration.ofMillis(1_500);
+    private static final Duration LOCK_TIMEOUT = Duration.ofMillis(1_500);
 
     /** Within this time, {@link AnswerWatch} must see the end of an operation. */
     private static final Duration LIBRARY_TIMEOUT = Duration.ofSeconds(2);
@@ -197,7 +197,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                             simulation,
                             process,
                             () -> peerPort(id, process, address),
-                            method -> fate(FORWARDING_RESETS)),
+                            method -> callFaults(FORWARDING_RESETS)),
                     () -> interleavesReads);
         });
     }
@@ -216,7 +216,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** When the connection of a new call is reset: for one of so many calls, after a quarter of a millisecond to half a second. */
-    private CallFaults fate(int oneOf) {
+    private CallFaults callFaults(int oneOf) {
         var random = randomOf("resets");
         return isHealed || random.nextInt(oneOf) > 0
                 ? CallFaults.GOOD
@@ -269,7 +269,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                         0,
                         replica.store().sizeInBytes()
                                 - replica.store().compaction().reclaimableBytes())
-                + QuotaCheck.ROOM_BYTES);
+                + QuotaCheck.FREE_BYTES);
         return new QuotaCheck(asRoot(server), server, key, randomOf("checkups"))
                 .begin()
                 .whenComplete((done, failure) -> replica.setQuota(0));
@@ -308,32 +308,32 @@ public final class SimulatedServers implements Servers<Attempt> {
         var rpc = new Rpc(channel, this::after, SimulatedChannel.NO_DEADLINE, true);
         return new GrpcStore(
                 change.apply(rpc),
-                LOCK_PATIENCE,
+                LOCK_TIMEOUT,
                 () -> Optional.of(newClient(server)),
                 grpc -> new LibraryStore(grpc, () -> newClient(server)));
     }
 
     /** The real client library, with an endpoint for each machine. It begins with that of {@code server}. */
     private KvClient newClient(long server) {
-        return newClient(server, config -> config.requestTimeout(LIBRARY_TIMEOUT), method -> fate(LIBRARY_RESETS));
+        return newClient(server, config -> config.requestTimeout(LIBRARY_TIMEOUT), method -> callFaults(LIBRARY_RESETS));
     }
 
     /** The same with other settings and connections. */
     public KvClient newClient(
-            long server, UnaryOperator<KvClientConfig> change, Function<MethodDescriptor<?, ?>, CallFaults> fates) {
+            long server, UnaryOperator<KvClientConfig> change, Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults) {
         var ids = new ArrayList<>(cluster.ids());
         Collections.rotate(ids, -ids.indexOf(server));
         var endpoints =
                 ids.stream().map(id -> new Endpoint("server", id.intValue())).toList();
-        return new SimulatedClients(fates).newClient(change.apply(KvClientConfig.of(endpoints)));
+        return new SimulatedClients(possibleFaults).newClient(change.apply(KvClientConfig.of(endpoints)));
     }
 
     /** The port of an endpoint is the id of its server. */
     private final class SimulatedClients implements ClientEnvironment {
-        private final Function<MethodDescriptor<?, ?>, CallFaults> fates;
+        private final Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults;
 
-        SimulatedClients(Function<MethodDescriptor<?, ?>, CallFaults> fates) {
-            this.fates = fates;
+        SimulatedClients(Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults) {
+            this.possibleFaults = possibleFaults;
         }
 
         @Override
@@ -363,7 +363,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                     simulation,
                     SimulatedServers.this::execute,
                     () -> cluster.isRunning(id) ? machineOf(id).clientPort() : null,
-                    fates);
+                    possibleFaults);
         }
     }
 

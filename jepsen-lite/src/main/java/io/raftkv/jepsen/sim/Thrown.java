@@ -75,7 +75,7 @@ public final class Thrown {
     private static String blame(Throwable thrown) {
         return causes(thrown)
                         .anyMatch(cause -> cause instanceof StorageException || cause instanceof DamagedStoreException)
-                ? "\n  no fault has damaged this disk, so the mistake is in the code that writes or reads the data"
+                ? "\n  no fault has damaged this disk, so the bug is in the code that writes or reads the data"
                 : "";
     }
 

@@ -88,7 +88,7 @@ final class TookEffect {
             case Fault.ClockFreeze(var target) -> hits(cluster, target);
             case Fault.ClockStrobe(var target, var by, var every) -> hits(cluster, target);
             case Fault.DiskSlow(var target, var perForce) -> hits(cluster, target);
-            case Fault.DiskFull(var target, var room) -> hits(cluster, target);
+            case Fault.DiskFull(var target, var freeBytes) -> hits(cluster, target);
             case Fault.DiskError(var target) -> hits(cluster, target);
             case Fault.DiskErrorOnce(var target) -> hits(cluster, target);
             case Fault.DiskLie(var target) -> hits(cluster, target);

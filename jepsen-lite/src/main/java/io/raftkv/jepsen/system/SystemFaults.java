@@ -65,7 +65,7 @@ final class SystemFaults implements TargetFaults {
     }
 
     @Override
-    public String objection(Fault fault) {
+    public String problem(Fault fault) {
         return switch (fault) {
             case Fault.Partition(var kind, var order)
             when kind == PartitionKind.PRIMARIES && world.system().leader() == null ->

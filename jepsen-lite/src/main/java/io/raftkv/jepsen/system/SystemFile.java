@@ -30,7 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads a {@link SystemDescription} from YAML, and finds all mistakes that show without starting anything. */
+/** Reads a {@link SystemDescription} from YAML, and finds all errors that show without starting anything. */
 @Internal
 public final class SystemFile {
     /** The workloads of programs that make sense for a server. */

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 
 /** The servers of a described system: prepares, starts and stops them, and asks them whether they are ready and who leads. */
 final class SystemServers implements ServerProcesses {
-    private static final Duration READY_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
     /** The time in which readers get their last answers before a pause, and send their next requests before its end. */
     private static final Duration FOR_READERS = Duration.ofMillis(150);
@@ -355,7 +355,7 @@ final class SystemServers implements ServerProcesses {
                     ? ""
                     : place(id).name() + " has not logged '" + ready.text() + "'" + log(id).end(10);
         }
-        return denial("ready", ready, id, READY_PATIENCE);
+        return denial("ready", ready, id, READY_TIMEOUT);
     }
 
     /** Why no server leads; empty if one does, or if the description cannot tell. */
@@ -389,7 +389,7 @@ final class SystemServers implements ServerProcesses {
             asked.put(
                     id,
                     CompletableFuture.supplyAsync(
-                            () -> denial("leader", leader, id, LEADER_PATIENCE),
+                            () -> denial("leader", leader, id, LEADER_TIMEOUT),
                             Thread.ofPlatform().daemon()::start));
         }
         var denials = new TreeMap<Long, String>();
@@ -398,8 +398,8 @@ final class SystemServers implements ServerProcesses {
     }
 
     /** Empty if the answer to a probe is yes. */
-    private String denial(String field, Probe probe, long id, Duration patience) {
-        var exit = machines.run(probe.command(), place(id), false, patience);
+    private String denial(String field, Probe probe, long id, Duration timeout) {
+        var exit = machines.run(probe.command(), place(id), false, timeout);
         String wanted = machines.placeholders(place(id), false).text(probe.text());
         if (exit.code() == 0 && exit.output().contains(wanted)) {
             return "";
@@ -426,7 +426,7 @@ final class SystemServers implements ServerProcesses {
 
     private String outputOf(List<String> command) {
         try {
-            var exit = machines.run(command, place(1), false, READY_PATIENCE);
+            var exit = machines.run(command, place(1), false, READY_TIMEOUT);
             return exit.code() == 0 ? exit.log().end(10) : " it failed; set version in the file of the system";
         } catch (HarnessException cannotStart) {
             return " " + cannotStart.getMessage();

@@ -129,7 +129,7 @@ final class SystemTarget implements Target {
         ids.forEach(id -> requireAtStart(() -> servers.whyNotReady(id)));
     }
 
-    private void requireAtStart(Supplier<String> objection) {
+    private void requireAtStart(Supplier<String> problem) {
         String last = Poll.untilPasses(
                 Poll.LIMIT,
                 () -> {
@@ -137,7 +137,7 @@ final class SystemTarget implements Target {
                     if (!exits.isEmpty()) {
                         throw new HarnessException(world.system().file() + ": before any fault, " + exits.getFirst());
                     }
-                    return objection.get();
+                    return problem.get();
                 },
                 progress);
         if (!last.isEmpty()) {

@@ -54,7 +54,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
             Pattern.compile("(?<!\\$)\\$\\{\\s*(?:(n\\d+)\\.|name|number|address|port|peers|others)");
 
     private static final int SEEDS_PER_OPENING = 8;
-    private static final int MOST_FAULTS = 2;
+    private static final int MAX_FAULTS = 2;
 
     /**
      * Chooses the network: namespaces where they are possible, and otherwise proxies if the file allows them.
@@ -76,18 +76,18 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
                     "warning: client names only " + only + ", so what the other servers would answer is not tested;"
                             + " to give each its own clients, write ${address} and ${port}");
         }
-        String objection = wanted == NetworkKind.PROXY ? "--network proxy was given" : Namespaces.objection();
-        if (objection.isEmpty()) {
+        String problem = wanted == NetworkKind.PROXY ? "--network proxy was given" : Namespaces.problem();
+        if (problem.isEmpty()) {
             return new SystemWorld(system, NetworkKind.NAMESPACES, connector);
         } else if (wanted == NetworkKind.NAMESPACES) {
-            throw new HarnessException(objection);
+            throw new HarnessException(problem);
         } else if (!system.allowsProxies()) {
-            throw new HarnessException(objection
+            throw new HarnessException(problem
                     + ". If the servers take all their ports and each other's addresses from placeholders, and neither compare them nor pass them on as etcd does, add 'proxies: true' to "
                     + system.file());
         }
         if (wanted == null) {
-            notes.accept("note: the servers run on loopback with proxies between them, because " + objection);
+            notes.accept("note: the servers run on loopback with proxies between them, because " + problem);
         }
         return new SystemWorld(system, NetworkKind.PROXY, connector);
     }
@@ -121,7 +121,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     /** Why this description or this machine does not allow a kind of fault; empty if both do. */
     String whyImpossible(String kind, int servers) {
         if (SystemFile.CLOCK_FAULTS.contains(kind)) {
-            return new FaketimeClocks().objection();
+            return new FaketimeClocks().problem();
         } else if (SystemFile.LINK_FAULTS.contains(kind)) {
             return network == NetworkKind.PROXY ? "" : PacketRelay.whyUnavailable();
         } else if (SystemFile.PACKET_FAULTS.contains(kind)) {
@@ -234,7 +234,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         if (chosen.isEmpty() || !names.containsAll(chosen)) {
             var random = new SplittableRandom(seed).split();
             Collections.shuffle(names, random);
-            int count = Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1));
+            int count = Math.min(names.size(), random.nextInt(1, MAX_FAULTS + 1));
             chosen = names.subList(0, count).contains(SystemNemeses.ROLLING_OUTAGE)
                     ? List.of(SystemNemeses.ROLLING_OUTAGE)
                     : names.subList(0, count);

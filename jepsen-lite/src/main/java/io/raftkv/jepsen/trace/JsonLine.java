@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonLine {
 
     /** Longer numbers are kept as text, because computing with them could take very long. */
-    private static final int MOST_DIGITS = 40;
+    private static final int MAX_DIGITS = 40;
 
     /** A field with a value that Python or Go prints, but that is not JSON. */
     private static final Pattern FOREIGN_WORD =
@@ -115,7 +115,7 @@ final class JsonLine {
 
     private static JsonPrimitive number(String text) {
         int exponent = Math.max(text.indexOf('e'), text.indexOf('E'));
-        if (text.length() > MOST_DIGITS || (exponent >= 0 && text.length() - exponent > 5)) {
+        if (text.length() > MAX_DIGITS || (exponent >= 0 && text.length() - exponent > 5)) {
             return new JsonPrimitive(text);
         }
         var number = new BigDecimal(text).stripTrailingZeros();

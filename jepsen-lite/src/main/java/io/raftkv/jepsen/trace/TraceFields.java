@@ -45,10 +45,10 @@ final class TraceFields {
     private static final Pattern WHOLE = Pattern.compile("-?\\d+");
     private static final Pattern TIME = Pattern.compile("-?\\d{1,19}");
     private static final Pattern POSITION = Pattern.compile("\\[\\d+]");
-    private static final int MOST_DIGITS = 15;
+    private static final int MAX_DIGITS = 15;
 
     /** More notes about unknown fields would hide the rest. */
-    private static final int MOST_NOTES = 10;
+    private static final int MAX_NOTES = 10;
 
     private final Map<String, FileLine> ignored = new LinkedHashMap<>();
 
@@ -141,7 +141,7 @@ final class TraceFields {
         String text = value.getAsString();
         boolean isWhole = value.isNumber() && value.getAsBigDecimal().scale() == 0;
         return switch (kind.is()) {
-            case "number" -> isWhole && text.length() <= MOST_DIGITS && value.getAsLong() >= kind.least();
+            case "number" -> isWhole && text.length() <= MAX_DIGITS && value.getAsLong() >= kind.least();
             case "time" -> TIME.matcher(text).matches();
             case "server" ->
                 isWhole || (value.isString() && text.length() >= kind.least() && text.length() <= limits().name());
@@ -202,7 +202,7 @@ final class TraceFields {
     }
 
     private void ignore(String path, FileLine place) {
-        if (ignored.size() < MOST_NOTES) {
+        if (ignored.size() < MAX_NOTES) {
             ignored.putIfAbsent(POSITION.matcher(path).replaceAll("[]"), place);
         }
     }

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.workload;
 
 import static io.raftkv.jepsen.model.Accounts.ROOT;
-import static io.raftkv.jepsen.workload.AccountQuestions.ROOT_PASSWORD;
+import static io.raftkv.jepsen.workload.AccountGenerator.ROOT_PASSWORD;
 import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
@@ -42,7 +42,7 @@ final class AuthWorkload implements Workload {
      */
     private final Deque<Question> agenda = new ArrayDeque<>();
 
-    private final Deque<Question> rareChanges = new ArrayDeque<>(AccountQuestions.rareChanges());
+    private final Deque<Question> rareChanges = new ArrayDeque<>(AccountGenerator.rareChanges());
     private final Map<String, Login> current = new HashMap<>();
     private final Map<String, Login> former = new HashMap<>();
     private final Map<String, String> formerPasswords = new HashMap<>();
@@ -65,8 +65,8 @@ final class AuthWorkload implements Workload {
     @Override
     public Attempt next(RandomGenerator random, int client) {
         if (operations++ == 0) {
-            agenda.addAll(AccountQuestions.firstUser(random));
-            agenda.addAll(AccountQuestions.enabling());
+            agenda.addAll(AccountGenerator.firstUser(random));
+            agenda.addAll(AccountGenerator.enabling());
         }
         Visit other = leading;
         if (other != null && !other.hasEnded()) {
@@ -79,7 +79,7 @@ final class AuthWorkload implements Workload {
         if (!agenda.isEmpty()) {
             return lead(agenda.getFirst(), root());
         }
-        String name = anyOf(random, AccountQuestions.USERS);
+        String name = anyOf(random, AccountGenerator.USERS);
         var user = expected.users().get(name);
         String password = user == null ? null : user.password();
         if (spareHashes > 0 && isEnabled && password != null && !current.containsKey(name)) {
@@ -87,27 +87,27 @@ final class AuthWorkload implements Workload {
         }
         if (spareHashes > 0 && random.nextInt(4 * OPERATIONS_PER_HASH) == 0) {
             var guesses = List.of(formerPasswords.getOrDefault(name, ""), ROOT_PASSWORD, String.valueOf(password));
-            String guesser = random.nextInt(3) == 0 ? AccountQuestions.WITHOUT_PASSWORD : name;
+            String guesser = random.nextInt(3) == 0 ? AccountGenerator.WITHOUT_PASSWORD : name;
             return lead(login(guesser, anyOf(random, guesses)), Login.NOBODY);
         }
         if (random.nextInt(7) == 0) {
             // After a new password, or after disabling, all users must be able to log in again.
-            plan(random, spareHashes > 1 + AccountQuestions.USERS.size());
+            plan(random, spareHashes > 1 + AccountGenerator.USERS.size());
             return lead(agenda.getFirst(), root());
         }
         if (random.nextInt(20) == 0) {
-            return lead(AccountQuestions.change(random, expected, ""), anyLogin(random));
+            return lead(AccountGenerator.change(random, expected, ""), anyLogin(random));
         }
         return ask(random);
     }
 
     private void plan(RandomGenerator random, boolean mayHash) {
         if (!isEnabled && random.nextInt(3) > 0) {
-            agenda.addAll(AccountQuestions.enabling());
+            agenda.addAll(AccountGenerator.enabling());
         } else if (!rareChanges.isEmpty() && random.nextInt(4) == 0) {
             agenda.add(rareChanges.removeFirst());
         } else {
-            agenda.add(AccountQuestions.change(random, expected, mayHash ? "p" + operations : ""));
+            agenda.add(AccountGenerator.change(random, expected, mayHash ? "p" + operations : ""));
         }
     }
 
@@ -124,16 +124,16 @@ final class AuthWorkload implements Workload {
         }
         Login login = anyLogin(random);
         Question question = random.nextInt(12) == 0
-                ? AccountQuestions.read(random)
-                : new AccessQuestions(random, operations, needs -> needs.mustBeAllowed(expected, login.user()), watches)
+                ? AccountGenerator.read(random)
+                : new AccessGenerator(random, operations, needs -> needs.mustBeAllowed(expected, login.user()), watches)
                         .draw();
         boolean catchesUp = !question.isLinearizable() || random.nextInt(4) == 0;
         return new Visit(question, login, root(), operations, catchesUp).attempt(() -> {});
     }
 
     private Login anyLogin(RandomGenerator random) {
-        String name = anyOf(random, AccountQuestions.USERS);
-        Login usual = Stream.concat(Stream.of(name), AccountQuestions.USERS.stream())
+        String name = anyOf(random, AccountGenerator.USERS);
+        Login usual = Stream.concat(Stream.of(name), AccountGenerator.USERS.stream())
                 .map(current::get)
                 .filter(Objects::nonNull)
                 .findFirst()
@@ -180,7 +180,7 @@ final class AuthWorkload implements Workload {
         String refusal = fields == null ? "" : fields.text(EtcdStore.REFUSED);
         if (fields == null || visit.wasUnidentified() || refusal.equals(AuthChecker.DENIED)) {
             if (fields == null && Accounts.CHANGES.contains(question.function()) && agenda.isEmpty()) {
-                agenda.addAll(AccountQuestions.readsAfter(question));
+                agenda.addAll(AccountGenerator.readsAfter(question));
             }
             return;
         }
@@ -205,7 +205,7 @@ final class AuthWorkload implements Workload {
         }
         expected = expected.execute(change.function(), change.request()).accounts();
         if (agenda.isEmpty()) {
-            agenda.addAll(AccountQuestions.readsAfter(change));
+            agenda.addAll(AccountGenerator.readsAfter(change));
         }
     }
 
@@ -216,7 +216,7 @@ final class AuthWorkload implements Workload {
     @Override
     public List<Attempt> finalReads() {
         return List.of(
-                lead(AccountQuestions.status(), Login.NOBODY),
+                lead(AccountGenerator.status(), Login.NOBODY),
                 new Attempt(AuthChecker.CLOSE, null, null, store -> Rpc.at(store, AuthWorkload::close)));
     }
 
@@ -225,13 +225,13 @@ final class AuthWorkload implements Workload {
         return login(ROOT, ROOT_PASSWORD)
                 .send()
                 .apply(rpc)
-                .thenCompose(login -> AccountQuestions.disable()
+                .thenCompose(login -> AccountGenerator.disable()
                         .send()
                         .apply(rpc.with(Visit.TOKEN, String.valueOf(login.get(Visit.TOKEN)))))
                 .handle((disabled, failure) -> rpc)
-                .thenCompose(AccountQuestions.deleteUser(ROOT).send())
+                .thenCompose(AccountGenerator.deleteUser(ROOT).send())
                 .handle((deleted, failure) -> rpc)
-                .thenCompose(AccountQuestions.status().send())
+                .thenCompose(AccountGenerator.status().send())
                 .thenApply(status -> {
                     if (status.containsKey("enabled")) {
                         throw new IllegalStateException("authentication is still enabled");

@@ -147,7 +147,7 @@ final class ElectionWorkload implements Workload {
     private static CompletableFuture<Evidence> awaitLead(Rpc rpc, String name, long lease, String value) {
         var call = Elections.campaign(rpc, Etcd.bytes(name), lease, value);
         var lead = call.first();
-        return rpc.within(Handovers.PATIENCE, lead).thenCompose(hasWon -> {
+        return rpc.within(Handovers.TIMEOUT, lead).thenCompose(hasWon -> {
             if (!lead.isDone()) {
                 var unused = call.cancel();
                 return CompletableFuture.completedFuture(new Evidence().with("gaveUp", true));

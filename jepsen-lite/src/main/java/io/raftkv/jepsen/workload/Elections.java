@@ -104,7 +104,7 @@ final class Elections implements Handovers.Line<CampaignResponse> {
     private static CompletableFuture<?> succeed(Rpc rpc, Handovers.Pair<CampaignResponse> pair) {
         var successor = campaign(rpc, pair.name(), pair.next(), LAST).first();
         return resign(rpc, pair.turn().getLeader())
-                .thenCompose(resigned -> rpc.within(Handovers.PATIENCE, successor))
+                .thenCompose(resigned -> rpc.within(Handovers.TIMEOUT, successor))
                 .thenAccept(hasWon -> {
                     if (!hasWon) {
                         throw new UnknownOutcomeException("the successor has not won yet");

@@ -56,13 +56,13 @@ import java.util.function.UnaryOperator;
 /**
  * A server as a client sees it, over a real or a simulated channel. Each request is sent once.
  *
- * @param lockPatience how long a client waits for a lock
+ * @param lockTimeout how long a client waits for a lock
  * @param clients see {@link Store#newClient}
  * @param frontEnds makes the {@link Store#otherFrontEnd} of this store
  */
 @Internal
 public record GrpcStore(
-        Rpc api, Duration lockPatience, Supplier<Optional<KvClient>> clients, UnaryOperator<Store> frontEnds)
+        Rpc api, Duration lockTimeout, Supplier<Optional<KvClient>> clients, UnaryOperator<Store> frontEnds)
         implements Store {
     private static final String SESSION = "raftkv-session";
 
@@ -106,7 +106,7 @@ public record GrpcStore(
 
     /** The same server with an {@link #otherFrontEnd}. */
     public GrpcStore withFrontEnd(Store other) {
-        return new GrpcStore(api, lockPatience, clients, grpc -> other);
+        return new GrpcStore(api, lockTimeout, clients, grpc -> other);
     }
 
     @Override
@@ -221,7 +221,7 @@ public record GrpcStore(
     @Override
     public CompletableFuture<LockResponse> lock(LockRequest request) {
         var call = api.open(LockGrpc.getLockMethod(), request);
-        var unused = api.after(lockPatience).thenRun(call::cancel);
+        var unused = api.after(lockTimeout).thenRun(call::cancel);
         return explained(call.first());
     }
 

@@ -44,7 +44,7 @@ final class Handovers<A> {
     private static final long TTL = 60;
 
     /** How long an operation waits for something that should happen at once. */
-    static final Duration PATIENCE = Duration.ofMillis(300);
+    static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private static final Duration PROBE = Duration.ofMillis(500);
     private static final Duration ROUND = Duration.ofSeconds(1);
@@ -131,7 +131,7 @@ final class Handovers<A> {
      */
     CompletableFuture<Answer> expect(
             Rpc rpc, String debt, CompletableFuture<?> response, Pair<A> pair, String success) {
-        return rpc.within(PATIENCE, response).thenApply(hasArrived -> {
+        return rpc.within(TIMEOUT, response).thenApply(hasArrived -> {
             if (!response.isDone()) {
                 debts.add(new Debt(rpc, pair.name.toStringUtf8(), debt, response));
                 return new Answer("still waiting");
@@ -219,7 +219,7 @@ final class Handovers<A> {
                     .whenComplete((joined, failure) -> waiter.cancel())
                     .thenCompose(joined -> requireInLine(rpc, name, 1))
                     .thenCompose(left -> rpc.within(
-                            PATIENCE, line.join(rpc, pair.name, pair.holder).first()))
+                            TIMEOUT, line.join(rpc, pair.name, pair.holder).first()))
                     .thenApply(hasTurn -> {
                         if (!hasTurn) {
                             throw new NotDoneException("the holder of " + name + " does not get it again");
@@ -231,7 +231,7 @@ final class Handovers<A> {
     }
 
     private static CompletableFuture<Void> requireInLine(Rpc rpc, String name, long clients) {
-        return rpc.after(PATIENCE)
+        return rpc.after(TIMEOUT)
                 .thenCompose(over -> rpc.ask(KVGrpc.getRangeMethod(), Etcd.prefix(name + "/")))
                 .thenAccept(read -> {
                     if (read.getCount() != clients) {

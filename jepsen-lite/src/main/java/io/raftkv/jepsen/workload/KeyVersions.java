@@ -28,8 +28,8 @@ public record KeyVersions(String key, List<String> members, SortedMap<Long, List
     public static final String UNREADABLE = "(not readable)";
 
     private static final String ABSENT = "absent";
-    private static final int MOST_REVISIONS = 500;
-    private static final int MOST_VERSIONS = 20;
+    private static final int MAX_REVISIONS = 500;
+    private static final int MAX_VERSIONS = 20;
 
     /** What stands before a key in the explanations of violations. */
     private static final String BEFORE_KEY = "(?:key\\W{1,3}|of |lacks |shows |differs is )";
@@ -61,7 +61,7 @@ public record KeyVersions(String key, List<String> members, SortedMap<Long, List
         var stores = new TreeMap<Long, Map<String, String>>();
         Optional<RangeResponse> all = reader.read(member, StoreDifference.allAt(0));
         long revision = all.map(now -> now.getHeader().getRevision()).orElse(0L);
-        while (all.isPresent() && revision > 0 && stores.size() < MOST_REVISIONS) {
+        while (all.isPresent() && revision > 0 && stores.size() < MAX_REVISIONS) {
             stores.put(revision--, StoreDifference.pairs(all.get()));
             all = reader.read(member, StoreDifference.allAt(revision));
         }
@@ -82,7 +82,7 @@ public record KeyVersions(String key, List<String> members, SortedMap<Long, List
                 versions.put(revision, row);
             }
         }
-        while (versions.size() > MOST_VERSIONS) {
+        while (versions.size() > MAX_VERSIONS) {
             versions.pollFirstEntry();
         }
         return versions;

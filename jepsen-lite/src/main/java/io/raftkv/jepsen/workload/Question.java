@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param function the name of its method
  * @param request as the history shows it
  * @param send sends it, and completes with the answer for the history
- * @param isLinearizable whether a member checks the rights against the latest state, even if it lags
+ * @param isLinearizable whether a member checks the permissions against the latest state, even if it lags
  * @param lease that root grants before the request; 0 for none
  * @param leased the keys that root attaches to that lease
  */

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.workload;
 
-import static io.raftkv.jepsen.workload.KvQuestions.ALL;
-import static io.raftkv.jepsen.workload.KvQuestions.NEVER_REACHED;
+import static io.raftkv.jepsen.workload.KvGenerator.ALL;
+import static io.raftkv.jepsen.workload.KvGenerator.NEVER_REACHED;
 import static io.raftkv.jepsen.workload.PlainMessage.bytes;
 
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
@@ -57,10 +57,10 @@ final class StoreWorkload implements Workload {
     /** The page after the last one that was not the last of its interval; null before that. */
     private RangeRequest.@Nullable Builder nextPage;
 
-    private final LeaseQuestions leases = new LeaseQuestions();
-    private final AlarmQuestions alarms = new AlarmQuestions();
-    private final KvQuestions requests = new KvQuestions(() -> latest, leases);
-    private final SessionQuestions sessions = new SessionQuestions(requests);
+    private final LeaseGenerator leases = new LeaseGenerator();
+    private final AlarmGenerator alarms = new AlarmGenerator();
+    private final KvGenerator requests = new KvGenerator(() -> latest, leases);
+    private final SessionGenerator sessions = new SessionGenerator(requests);
 
     @Override
     public Attempt next(RandomGenerator random, int client) {
@@ -82,7 +82,7 @@ final class StoreWorkload implements Workload {
             return switch (own.nextInt(3)) {
                 case 0 -> range(requests.range(own).setRevision(Math.max(1, compacted - own.nextInt(2))));
                 case 1 -> hash(compacted + 1);
-                default -> WatchQuestions.next(own, () -> compacted + own.nextInt(-1, 2));
+                default -> WatchGenerator.next(own, () -> compacted + own.nextInt(-1, 2));
             };
         }
         if (latest - compacted > REVISIONS_PER_COMPACTION && own.nextInt(20) == 0) {
@@ -107,7 +107,7 @@ final class StoreWorkload implements Workload {
         } else if (choice < 90) {
             return sessions.next(random);
         } else if (choice < 93) {
-            return WatchQuestions.next(random, () -> startOfWatch(random));
+            return WatchGenerator.next(random, () -> startOfWatch(random));
         } else if (choice < 96) {
             return leases.change(random);
         } else if (choice < 98) {
@@ -130,7 +130,7 @@ final class StoreWorkload implements Workload {
         } else if (choice < 53) {
             return StoreAttempts.of("Put", requests.put(random), Store::put);
         } else if (choice < 59) {
-            return StoreAttempts.of("DeleteRange", KvQuestions.delete(random), Store::deleteRange);
+            return StoreAttempts.of("DeleteRange", KvGenerator.delete(random), Store::deleteRange);
         }
         return StoreAttempts.of("Txn", requests.transaction(random), Store::txn);
     }
@@ -140,7 +140,7 @@ final class StoreWorkload implements Workload {
             return range(nextPage);
         }
         boolean isStreamed = random.nextInt(10) == 0;
-        var range = isStreamed ? KvQuestions.plainRange(random) : requests.range(random);
+        var range = isStreamed ? KvGenerator.plainRange(random) : requests.range(random);
         if (random.nextInt(4) == 0) {
             range.setRevision(oldRevision(random));
         }
@@ -182,14 +182,14 @@ final class StoreWorkload implements Workload {
     /** Compacts, but keeps the revisions that nobody has read yet. */
     private Attempt compact(RandomGenerator random) {
         long highest = unexplained.isEmpty() ? latest : unexplained.first();
-        long revision = Math.max(compacted, highest - (random.nextBoolean() ? 0 : random.nextInt(KvQuestions.RECENT)));
+        long revision = Math.max(compacted, highest - (random.nextBoolean() ? 0 : random.nextInt(KvGenerator.RECENT)));
         return random.nextBoolean() ? compact(revision, random) : compactBeforeAnOlderOne(revision, random);
     }
 
     /** A second compaction follows at once. Its answer does not matter, because it must change nothing in the end. */
     private static Attempt compactBeforeAnOlderOne(long revision, RandomGenerator random) {
         var request = Etcd.compact(revision);
-        long older = Math.max(1, revision - random.nextInt(1, KvQuestions.RECENT));
+        long older = Math.max(1, revision - random.nextInt(1, KvGenerator.RECENT));
         return StoreAttempts.of("Compact", request, Map.of("followedBy", older), (store, first) -> {
             var answer = store.compact(first);
             var unused = store.compact(first.toBuilder().setRevision(older).build());

@@ -30,7 +30,7 @@ final class Visit {
     /** Longer than any operation, so that a lease keeps its keys until it is revoked. */
     private static final long TTL = 600;
 
-    /** The refusals that say something about the rights or the accounts. Those at the end follow the check of rights. */
+    /** The refusals that say something about the permissions or the accounts. Those at the end follow the check of permissions. */
     private static final List<String> REFUSALS = Stream.of(
                     AuthChecker.UNIDENTIFIED,
                     Accounts.REASONS,
@@ -171,7 +171,7 @@ final class Visit {
     /** A server that has granted the lease has caught up, too. */
     private CompletableFuture<?> prepare(Rpc rpc) {
         if (question.lease() == 0) {
-            return catchesUp ? AccountQuestions.status().send().apply(rpc) : CompletableFuture.completedFuture(null);
+            return catchesUp ? AccountGenerator.status().send().apply(rpc) : CompletableFuture.completedFuture(null);
         }
         var grant = LeaseGrantRequest.newBuilder().setID(question.lease()).setTTL(TTL);
         var puts = TxnRequest.newBuilder();

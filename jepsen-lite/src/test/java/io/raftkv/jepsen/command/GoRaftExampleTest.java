@@ -21,8 +21,8 @@ class GoRaftExampleTest {
     /** Keeps the mistakes in step with the example, without compiling it. */
     @ParameterizedTest
     @EnumSource
-    void eachMistakeHasOnePlaceInTheSource(GoRaftMistake mistake) throws Exception {
-        mistake.plantIn(Example.copy("go", directory));
+    void eachMistakeHasOnePlaceInTheSource(GoRaftMistake bug) throws Exception {
+        bug.plantIn(Example.copy("go", directory));
     }
 
     @Test
@@ -39,8 +39,8 @@ class GoRaftExampleTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"REPEATED_VOTE_COUNTS_TWICE", "VOTE_IS_NOT_SAVED"})
     @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
-    void mistakeIsFoundWithinTwoMinutesAndItsSeedRepeatsIt(GoRaftMistake mistake) throws Exception {
-        ExampleRun search = search(mistake, "");
+    void mistakeIsFoundWithinTwoMinutesAndItsSeedRepeatsIt(GoRaftMistake bug) throws Exception {
+        ExampleRun search = search(bug, "");
         ExampleRun again = search.again();
         again.assertViolation();
         assertThat(again.violations()).isNotEmpty().isEqualTo(search.violations());
@@ -50,21 +50,21 @@ class GoRaftExampleTest {
     @ParameterizedTest
     @EnumSource(names = {"NO_PERSISTENCE", "LOST_UPDATE_ON_FAILOVER", "IDS_REPEAT_AFTER_A_RESTART"})
     @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
-    void mistakeIsAlsoFoundInRealTime(GoRaftMistake mistake) throws Exception {
-        ExampleRun search = search(mistake, " -own-timers");
+    void mistakeIsAlsoFoundInRealTime(GoRaftMistake bug) throws Exception {
+        ExampleRun search = search(bug, " -own-timers");
         int repeated = 0;
         for (int i = 0; i < TRIES; i++) {
             if (search.again().exitCode() == JepsenLite.VIOLATION) {
                 repeated++;
             }
         }
-        System.out.printf("%s -own-timers: repeated %d times of %d%n", mistake, repeated, TRIES);
+        System.out.printf("%s -own-timers: repeated %d times of %d%n", bug, repeated, TRIES);
     }
 
-    private ExampleRun search(GoRaftMistake mistake, String nodeFlags) throws Exception {
-        String node = mistake.plantIn(Example.copy("go", directory)).go() + nodeFlags;
+    private ExampleRun search(GoRaftMistake bug, String nodeFlags) throws Exception {
+        String node = bug.plantIn(Example.copy("go", directory)).go() + nodeFlags;
         ExampleRun search = ExampleRun.of(node, LIN_KV + "--within 2m --no-shrink");
-        System.out.println(mistake + nodeFlags + ":\n" + search.output());
+        System.out.println(bug + nodeFlags + ":\n" + search.output());
         search.assertViolation();
         return search;
     }

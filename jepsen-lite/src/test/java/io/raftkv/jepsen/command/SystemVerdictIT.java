@@ -32,7 +32,7 @@ class SystemVerdictIT {
 
     @BeforeEach
     void describeTheSystem() throws IOException {
-        assumeTrue(Namespaces.objection().isEmpty(), Namespaces.objection());
+        assumeTrue(Namespaces.problem().isEmpty(), Namespaces.problem());
         for (String name : List.of("store.py", "client.py")) {
             Files.copy(Path.of("src/test/resources/systems", name), directory.resolve(name));
         }
@@ -140,7 +140,7 @@ class SystemVerdictIT {
 
     @Test
     void aClockJumpsInALocaleWithADecimalComma() throws Exception {
-        assumeTrue(new FaketimeClocks().objection().isEmpty(), "needs libfaketime (Debian: faketime)");
+        assumeTrue(new FaketimeClocks().problem().isEmpty(), "needs libfaketime (Debian: faketime)");
         assumeTrue(
                 shell("localedef -i de_DE -f UTF-8 ./de_DE.UTF-8") == 0,
                 "needs the sources of locales (Debian: locales)");

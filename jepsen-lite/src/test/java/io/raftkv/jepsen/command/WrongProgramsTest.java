@@ -37,12 +37,12 @@ class WrongProgramsTest {
         return Example.copy("python", own).python(program);
     }
 
-    private ExampleRun run(String workload, String mistake, String flags) {
-        return ExampleRun.of(command + " " + workload + " " + mistake, "--workload " + workload + " " + flags);
+    private ExampleRun run(String workload, String injectedBug, String flags) {
+        return ExampleRun.of(command + " " + workload + " " + injectedBug, "--workload " + workload + " " + flags);
     }
 
-    private ExampleRun alone(String workload, String mistake) {
-        return run(workload, mistake, "--nodes 1 --time 8s --rate 100 --max-writes-per-key 200");
+    private ExampleRun alone(String workload, String injectedBug) {
+        return run(workload, injectedBug, "--nodes 1 --time 8s --rate 100 --max-writes-per-key 200");
     }
 
     @ParameterizedTest
@@ -104,8 +104,8 @@ class WrongProgramsTest {
             kafka           | lists-too-much    | was never committed
             kafka           | forgets-commits   | no committed offset is ever listed
             """)
-    void brokenRuleIsAViolation(String workload, String mistake, String expected) {
-        ExampleRun run = alone(workload, mistake);
+    void brokenRuleIsAViolation(String workload, String injectedBug, String expected) {
+        ExampleRun run = alone(workload, injectedBug);
 
         run.assertViolation();
         assertThat(run.output()).contains(expected).doesNotContain("Traceback");

@@ -128,6 +128,6 @@ class ProcessNemesisTest {
     }
 
     private void inject(String name, Step.Phase phase, Fault fault) {
-        nemesis.inject(new Step(Duration.ZERO, name, phase, fault), struck -> {});
+        nemesis.inject(new Step(Duration.ZERO, name, phase, fault), tookEffect -> {});
     }
 }

@@ -31,8 +31,8 @@ class SystemFaultsIT {
 
     @Test
     void partitionsByTheSystemAndClocksOfWholeProcessesBreakNothing() {
-        assumeTrue(Namespaces.objection().isEmpty(), Namespaces.objection());
-        assumeTrue(new FaketimeClocks().objection().isEmpty(), "needs libfaketime (Debian: faketime)");
+        assumeTrue(Namespaces.problem().isEmpty(), Namespaces.problem());
+        assumeTrue(new FaketimeClocks().problem().isEmpty(), "needs libfaketime (Debian: faketime)");
         assertGood(
                 "append",
                 "partition-one+clock-jump",
@@ -89,7 +89,7 @@ class SystemFaultsIT {
     @Test
     void clockFaultsThatAServerOfGoIgnoresGiveNoVerdict() {
         assumeTrue(Shell.knows("etcd"), "needs etcd on the path (Debian: etcd-server)");
-        assumeTrue(new FaketimeClocks().objection().isEmpty(), "needs libfaketime (Debian: faketime)");
+        assumeTrue(new FaketimeClocks().problem().isEmpty(), "needs libfaketime (Debian: faketime)");
         var options =
                 new ProcessOptions(new Program.Foreign(List.of("etcd")), NetworkKind.PROXY, ClockKind.FAKETIME, null);
         var spec = TestSpec.of("register", "clock-jump", 1).time(Duration.ofSeconds(3));

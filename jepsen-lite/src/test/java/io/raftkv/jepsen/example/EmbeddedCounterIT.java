@@ -36,7 +36,7 @@ class EmbeddedCounterIT {
     private static final List<Path> SOURCES = List.of(
             EXAMPLE.resolve("src/main/java/example/Counter.java"),
             EXAMPLE.resolve("src/test/java/example/CounterTest.java"));
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern LEADER = Pattern.compile("server (\\d) leads with fencing token (\\d+)");
     private static final int SERVERS = 4;
 
@@ -92,10 +92,10 @@ class EmbeddedCounterIT {
     void countsExactlyThroughAKilledLeaderAJoinAndALostMajority() throws IOException, InterruptedException {
         try (var unused = reservePorts()) {
             Process three = run("servers", 1);
-            await().atMost(PATIENCE).until(() -> !leaders().isEmpty());
+            await().atMost(TIMEOUT).until(() -> !leaders().isEmpty());
             awaitVoters(3);
             Process client = run("client", 1, "count", "3000");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> output("client").lines().count() > 100);
             MatchResult killed = leaders().getLast();
@@ -107,7 +107,7 @@ class EmbeddedCounterIT {
                     .containsExactlyElementsOf(Stream.concat(
                                     IntStream.rangeClosed(1, 3_000).mapToObj(String::valueOf), Stream.of("total 3000"))
                             .toList());
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Long.parseLong(leaders().getLast().group(2)) > Long.parseLong(killed.group(2)));
 
             Process fourth = run("fourth", 1, "start", "4");
@@ -117,7 +117,7 @@ class EmbeddedCounterIT {
             kill(three);
             kill(fourth);
             var unusedServer = run("recovered", 2, "recover", "1", "data/1-4");
-            await().atMost(PATIENCE).until(() -> output("recovered").contains("leads"));
+            await().atMost(TIMEOUT).until(() -> output("recovered").contains("leads"));
             assertThat(count(2)).isEqualTo("total 3002");
         }
     }
@@ -128,7 +128,7 @@ class EmbeddedCounterIT {
                 IntStream.rangeClosed(1, 3)
                         .mapToObj(id -> "127.0.0.1:" + (ports + id))
                         .toArray(String[]::new))) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(
                             () -> observer.members().join(),

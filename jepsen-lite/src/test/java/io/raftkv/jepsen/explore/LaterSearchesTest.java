@@ -73,10 +73,10 @@ class LaterSearchesTest {
         a spare               | State Machine Safety | uncommitted-members-in-snapshot
         """)
     @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
-    void eachLaterSearchFindsTheMistakesOfItsSubject(String subject, String guarantee, String mistake)
+    void eachLaterSearchFindsTheMistakesOfItsSubject(String subject, String guarantee, String bug)
             throws IOException {
-        var found = searchFor(subject, MoreMistakes.named(mistake));
+        var found = searchFor(subject, MoreMistakes.named(bug));
 
-        assertThat(found).as(mistake).startsWith(guarantee);
+        assertThat(found).as(bug).startsWith(guarantee);
     }
 }

@@ -149,7 +149,7 @@ final class BlindMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "rights.AuthChanges",
+                            "permissions.AuthChanges",
                             "var permissions = without(role, added.getKey(), added.getRangeEnd());",
                             "var permissions = new ArrayList<>(role.getKeyPermissionList());\n"
                                     + "        permissions.remove(added);")),

@@ -286,7 +286,7 @@ final class DrilledMistakes {
             bug(
                     "txn failure branch unchecked",
                     "kv-server",
-                    "server.rights.Access",
+                    "server.permissions.Access",
                     "require(request.getSuccessList());\n" + "        require(request.getFailureList());",
                     "require(request.getSuccessList());"));
 

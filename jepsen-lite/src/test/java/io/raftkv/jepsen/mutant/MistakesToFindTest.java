@@ -14,7 +14,7 @@ class MistakesToFindTest {
     void mistakesFitTheSource() throws IOException {
         var changes = Mutants.byGroup().values().stream()
                 .flatMap(List::stream)
-                .flatMap(mutant -> mutant.mistake().stream())
+                .flatMap(mutant -> mutant.bug().stream())
                 .toList();
         assertThat(changes).allSatisfy(change -> {
             String source = change.source(Path.of(".."));

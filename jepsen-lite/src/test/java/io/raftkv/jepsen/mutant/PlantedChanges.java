@@ -14,6 +14,6 @@ public final class PlantedChanges {
                 .filter(mutant -> mutant.name().startsWith(beginning))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no mistake begins with '" + beginning + "'"))
-                .mistake();
+                .bug();
     }
 }

@@ -52,7 +52,7 @@ class SearchForMistakesTest {
 
     private static final MutatedBuild CORRECT = new MutatedBuild(List.of());
 
-    static Stream<Mutant> mistakes() {
+    static Stream<Mutant> bugs() {
         return Mutants.byGroup().entrySet().stream()
                 .flatMap(group -> group.getValue().stream()
                         .filter(mutant -> SELECTED.matcher(group.getKey() + ": " + mutant.name())
@@ -64,7 +64,7 @@ class SearchForMistakesTest {
     private static final Map<String, String> ROWS = new ConcurrentSkipListMap<>();
 
     @ParameterizedTest
-    @MethodSource("mistakes")
+    @MethodSource("bugs")
     void mistakeIsFoundWithoutAnyFlag(Mutant mutant, @TempDir Path classes) throws IOException {
         var build = mutant.build();
         var servers =

@@ -102,13 +102,13 @@ final class ServiceMistakes {
                     "the rights for the failure branch of a Txn are not checked",
                     Trial.DRAWN,
                     1,
-                    ofServer("rights.Access", "require(request.getFailureList());", "")),
+                    ofServer("permissions.Access", "require(request.getFailureList());", "")),
             Mutant.of(
                     "the rights for a nested Txn are not checked",
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "rights.Access",
+                            "permissions.Access",
                             "case REQUEST_TXN -> require(operation.getRequestTxn());",
                             "case REQUEST_TXN -> {}")),
             Mutant.of(
@@ -116,20 +116,20 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "rights.Access",
+                            "permissions.Access",
                             "compare.getKey(), compare.getRangeEnd()",
                             "compare.getKey(), ByteString.EMPTY")),
             Mutant.of(
                     "a deletion returns the previous values to a user who may only write",
                     Trial.DRAWN,
                     1,
-                    ofServer("rights.Access", "requireRead(keys);", "")),
+                    ofServer("permissions.Access", "requireRead(keys);", "")),
             Mutant.of(
                     "only the first key of a lease is checked for rights",
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "rights.Access",
+                            "permissions.Access",
                             "key = end.equals(Interval.NO_END) ? null : leases.first(lease, end);",
                             "key = null;")),
             Mutant.of(
@@ -142,27 +142,27 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "rights.AuthState",
+                            "permissions.AuthState",
                             "user != null && caller.revision() >= user.getSince()",
                             "user != null")),
             Mutant.of(
                     "tokens stay valid after authentication was disabled",
                     Trial.DRAWN,
                     1,
-                    ofServer("rights.AuthChanges", "\n                        .clearTokenKey())", ")")),
+                    ofServer("permissions.AuthChanges", "\n                        .clearTokenKey())", ")")),
             Mutant.of(
                     "users keep a role that was deleted",
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "rights.AuthState",
+                            "permissions.AuthState",
                             "remaining.replaceAll((user, stored) -> AuthChanges.withoutRole(stored, name));",
                             "")),
             Mutant.of(
                     "revoking a permission also revokes others that begin at its key",
                     Trial.DRAWN,
                     1,
-                    ofServer("rights.AuthChanges", " && permission.getRangeEnd().equals(rangeEnd)", "")),
+                    ofServer("permissions.AuthChanges", " && permission.getRangeEnd().equals(rangeEnd)", "")),
             Mutant.of(
                     "a deleted user or role is back after a restart",
                     Trial.DRAWN,

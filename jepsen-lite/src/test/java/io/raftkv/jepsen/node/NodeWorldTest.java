@@ -43,10 +43,10 @@ class NodeWorldTest {
             generate() { reply '"type":"generate_ok","id":"'$src-$id'"'; }
             """;
 
-    private static NodeResult run(String script, String faults, Duration patience) {
+    private static NodeResult run(String script, String faults, Duration timeout) {
         var program = NodeProgram.of(List.of("sh", "-c", script));
         var spec = new TestSpec("unique-ids", "none", 2, 2, 10, Duration.ofSeconds(2), 1, Conditions.USUAL, program);
-        return new NodeWorld(patience, true, line -> {}).run(Plan.of(spec, Schedule.parse(faults)));
+        return new NodeWorld(timeout, true, line -> {}).run(Plan.of(spec, Schedule.parse(faults)));
     }
 
     private static NodeResult run(String script) {
@@ -91,13 +91,13 @@ class NodeWorldTest {
         String generate = """
                 generate() { n=$((n + 1)); echo $n >count; reply '"type":"generate_ok","id":"'${PWD##*/}-$n'"'; }
                 """;
-        var patience = Duration.ofMinutes(10);
+        var timeout = Duration.ofMinutes(10);
 
-        assertThat(run(WITH_TICKS + generate + "[ -e count ] && read n <count; serve generate", kill, patience)
+        assertThat(run(WITH_TICKS + generate + "[ -e count ] && read n <count; serve generate", kill, timeout)
                         .result()
                         .isGood())
                 .isTrue();
-        assertThat(violation(run(WITH_TICKS + generate + "serve generate", kill, patience)))
+        assertThat(violation(run(WITH_TICKS + generate + "serve generate", kill, timeout)))
                 .startsWith("an id was generated twice");
     }
 
@@ -169,7 +169,7 @@ class NodeWorldTest {
         var chase = new LeaderIsolation(new SplittableRandom(1), 3, 100);
 
         for (long talker : List.of(1L, 2L)) {
-            assertThat(IntStream.range(0, 40).filter(message -> chase.strikes(talker, 0)))
+            assertThat(IntStream.range(0, 40).filter(message -> chase.takesEffect(talker, 0)))
                     .hasSize(1);
             assertThat(chase.cuts(new Link(3, talker), 0)).isTrue();
             assertThat(chase.cuts(new Link(3, 3 - talker), 0)).isFalse();

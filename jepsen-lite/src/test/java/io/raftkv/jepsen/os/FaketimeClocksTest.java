@@ -84,7 +84,7 @@ class FaketimeClocksTest {
 
     @Test
     void aJumpCountsOnlyIfAClockWithTheServersEnvironmentShowsIt() {
-        assumeTrue(clocks.objection().isEmpty(), clocks.objection());
+        assumeTrue(clocks.problem().isEmpty(), clocks.problem());
         var environment = new HashMap<>(clocks.environment(server));
         clocks.jump(server, Duration.ofMillis(3_600_900));
         assertThat(clocks.showsSetting(server, environment)).isTrue();

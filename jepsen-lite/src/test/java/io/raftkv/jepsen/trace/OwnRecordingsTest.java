@@ -75,14 +75,14 @@ class OwnRecordingsTest {
     @EnabledIfSystemProperty(named = "raftkv.trace.all", matches = "true")
     @SuppressWarnings("unchecked")
     void plantedMistakeIsFoundIfItBreaksAGuarantee() throws IOException {
-        for (Mistake mistake : Mistakes.ALL) {
-            if (!mistake.example().isEmpty()) {
+        for (Mistake bug : Mistakes.ALL) {
+            if (!bug.example().isEmpty()) {
                 UnaryOperator<String> recorder = new ChangedProgram(
                                 Path.of(".."),
-                                mistake.changes(),
+                                bug.changes(),
                                 name -> name.startsWith("io.raftkv.raft.") || name.equals(Recorder.class.getName()))
                         .create(Recorder.class, UnaryOperator.class);
-                agree(mistake.id(), recorder.apply(mistake.example()));
+                agree(bug.id(), recorder.apply(bug.example()));
             }
         }
     }

@@ -8,10 +8,10 @@ import java.util.Optional;
 /** Finds the flag, command or variable that a mistyped word was probably meant to be. */
 public final class SimilarWord {
 
-    private static final int MOST_MISTAKES = 3;
+    private static final int MAX_TYPOS = 3;
 
     /** With more, every short word would be similar to every other. */
-    private static final int CHARACTERS_PER_MISTAKE = 3;
+    private static final int CHARACTERS_PER_TYPO = 3;
 
     /** Shorter parts occur in too many words to be a hint. */
     private static final int SHORTEST_PART = 3;
@@ -31,8 +31,8 @@ public final class SimilarWord {
         String other = withoutDashes(word);
         boolean isPart =
                 Math.min(one.length(), other.length()) >= SHORTEST_PART && (one.contains(other) || other.contains(one));
-        int mistakes = Math.clamp(one.length() / CHARACTERS_PER_MISTAKE, 1, MOST_MISTAKES);
-        return isPart || EditDistance.between(one, other) <= mistakes;
+        int typos = Math.clamp(one.length() / CHARACTERS_PER_TYPO, 1, MAX_TYPOS);
+        return isPart || EditDistance.between(one, other) <= typos;
     }
 
     private static String withoutDashes(String word) {

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /** The service {@code raftkv.Backup} of one replica. Its callers must be checked against the users of the first keyspace. */
 public final class BackupService extends BackupGrpc.BackupImplBase {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final RaftNode<?> node;
     private final MaintenanceService maintenance;
@@ -63,7 +63,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         long index = request.getIndex() == 0 ? status.lastLogIndex() : request.getIndex();
         Responses.send(
                 node.readLog(Math.max(1, index), 0)
-                        .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .exceptionallyCompose(late -> CompletableFuture.failedFuture(
                                 new CancellationException("the node has stopped, or its disk hangs"))),
                 entries -> LogResponse.newBuilder()

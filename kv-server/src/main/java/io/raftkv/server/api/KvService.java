@@ -20,7 +20,7 @@ import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -38,7 +38,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
         var ofCaller = Authentication.as(store);
-        Responses.build(room -> ofCaller.range(request, room), observer);
+        Responses.build(responseLimit -> ofCaller.range(request, responseLimit), observer);
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.admission.Authentication;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.lease.LeaseRequests;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.function.Supplier;
 
 /** etcd's Lease service. */
@@ -56,13 +56,13 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
         var caller = Authentication.caller();
-        Responses.build(room -> leases.timeToLive(request, caller, room), observer);
+        Responses.build(limit -> leases.timeToLive(request, caller, limit), observer);
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
         var caller = Authentication.caller();
-        Responses.build(room -> leases.all(caller, room), observer);
+        Responses.build(limit -> leases.all(caller, limit), observer);
     }
 
     @Override

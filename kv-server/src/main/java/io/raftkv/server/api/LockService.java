@@ -13,7 +13,7 @@ import io.raftkv.server.api.admission.Authentication;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.lock.Waiters;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 
 /** etcd's Lock service. */
 public final class LockService extends LockGrpc.LockImplBase {

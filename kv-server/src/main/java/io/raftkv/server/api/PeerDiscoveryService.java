@@ -81,7 +81,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
 
     private final Map<Long, LongFunction<CompletableFuture<Long>>> leaseTimes = new ConcurrentHashMap<>();
 
-    private volatile boolean isFounding;
+    private volatile boolean isBootstrapping;
     private volatile @Nullable Parts parts;
     private volatile @Nullable Admission admission;
     private volatile @Nullable Keyspaces keyspaces;
@@ -98,7 +98,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
 
     /** From now on, answers that this server is forming the cluster and has an empty log. */
     public void found() {
-        isFounding = true;
+        isBootstrapping = true;
     }
 
     /**
@@ -184,7 +184,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     public void members(MembersRequest request, StreamObserver<MembersAnswer> observer) {
         var open = parts;
         if (open == null) {
-            if (isFounding) {
+            if (isBootstrapping) {
                 observer.onNext(MembersAnswer.newBuilder()
                         .setClusterId(identity.clusterId())
                         .setMemberId(identity.memberId())
@@ -197,7 +197,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
             return;
         }
         // If this server has never stored anything, its answers are those of an initial member.
-        boolean founding = open.status().get().lastLogIndex() == identity.firstLastIndex();
+        boolean bootstrapping = open.status().get().lastLogIndex() == identity.firstLastIndex();
         Responses.send(
                 request.getConfirmed() ? confirmed(open) : own(open),
                 known -> MembersAnswer.newBuilder()
@@ -205,15 +205,15 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                         .setMemberId(identity.memberId())
                         .addAllMembers(print(known.roster()))
                         .addAllRemoved(known.roster().removed())
-                        .addAllFounders(founders())
+                        .addAllFounders(initialMembers())
                         .putAllNonces(open.nonces().get())
-                        .setFounding(founding)
+                        .setFounding(bootstrapping)
                         .setConfirmed(known.isConfirmed())
                         .build(),
                 observer);
     }
 
-    private List<PeerMember> founders() {
+    private List<PeerMember> initialMembers() {
         return identity.origin() == ClusterIdentity.Origin.FOUNDER
                 ? print(new Roster(identity.members(), true, Set.of(), new TreeSet<>()))
                 : List.of();

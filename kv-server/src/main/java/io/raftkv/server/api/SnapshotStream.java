@@ -37,7 +37,7 @@ final class SnapshotStream extends OutputStream {
     private long remaining;
 
     /** How long this stream may still wait for the client, in all. */
-    private long patienceNanos;
+    private long timeoutNanos;
 
     private boolean hasEnded;
 
@@ -59,7 +59,7 @@ final class SnapshotStream extends OutputStream {
     /** Must be called before the first write, with the number of bytes that will follow. */
     void begin(long bytes) {
         remaining = bytes;
-        patienceNanos = maxPauseNanos + TimeUnit.SECONDS.toNanos(bytes / MIN_BYTES_PER_SECOND);
+        timeoutNanos = maxPauseNanos + TimeUnit.SECONDS.toNanos(bytes / MIN_BYTES_PER_SECOND);
     }
 
     @Override
@@ -105,7 +105,7 @@ final class SnapshotStream extends OutputStream {
 
     private synchronized void awaitReady() throws IOException {
         long begin = System.nanoTime();
-        long limit = Math.min(maxPauseNanos, patienceNanos);
+        long limit = Math.min(maxPauseNanos, timeoutNanos);
         while (!call.isReady()) {
             requireClient();
             long waited = System.nanoTime() - begin;
@@ -119,7 +119,7 @@ final class SnapshotStream extends OutputStream {
                 throw new ClientGoneException();
             }
         }
-        patienceNanos -= System.nanoTime() - begin;
+        timeoutNanos -= System.nanoTime() - begin;
         requireClient();
     }
 

@@ -54,7 +54,7 @@ final class AuditFile implements AutoCloseable {
      * Nothing is written below this much free space. Free space counts as negative within the reserve; at this value, only a
      * quarter of the reserve is left.
      */
-    private static final long LEAST_ROOM_BYTES = -StorageOptions.DEFAULTS.reserveBytes() / 4 * 3;
+    private static final long MIN_FREE_BYTES = -StorageOptions.DEFAULTS.reserveBytes() / 4 * 3;
 
     /** @param mayUseReserve whether its call may have changed something */
     private record Line(ByteString bytes, boolean mayUseReserve) {}
@@ -62,7 +62,7 @@ final class AuditFile implements AutoCloseable {
     private final AuditSettings settings;
     private final Path path;
     private final LongFunction<String> gap;
-    private final LongSupplier room;
+    private final LongSupplier freeBytes;
     private final Queue<Line> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
@@ -75,8 +75,8 @@ final class AuditFile implements AutoCloseable {
     private boolean mayEndWithinALine;
     private long usedReserveBytes;
 
-    private AuditFile(AuditSettings settings, LongSupplier room, LongFunction<String> gap) {
-        this.room = room;
+    private AuditFile(AuditSettings settings, LongSupplier freeBytes, LongFunction<String> gap) {
+        this.freeBytes = freeBytes;
         this.settings = settings;
         this.path = settings.path();
         this.gap = gap;
@@ -85,12 +85,12 @@ final class AuditFile implements AutoCloseable {
     /**
      * Starts the thread.
      *
-     * @param room see {@link AuditSpace#beside}
+     * @param freeBytes see {@link AuditSpace#beside}
      * @param gap the line that stands for a number of lost ones
      * @throws StartRefusedException if the file cannot be written
      */
-    static AuditFile open(AuditSettings settings, LongSupplier room, LongFunction<String> gap) {
-        var file = new AuditFile(settings, room, gap);
+    static AuditFile open(AuditSettings settings, LongSupplier freeBytes, LongFunction<String> gap) {
+        var file = new AuditFile(settings, freeBytes, gap);
         try {
             file.append(new byte[0]);
             file.mayEndWithinALine = file.endsWithinALine();
@@ -144,7 +144,7 @@ final class AuditFile implements AutoCloseable {
                 writeSome();
             }
         }
-        if (lost.get() > reportedLost && room.getAsLong() >= LEAST_ROOM_BYTES) {
+        if (lost.get() > reportedLost && freeBytes.getAsLong() >= MIN_FREE_BYTES) {
             write(new byte[0], 0);
         }
     }
@@ -152,7 +152,7 @@ final class AuditFile implements AutoCloseable {
     /** Writes a small part of a file's size at a time, so that a file is rotated close to its limit. */
     private void writeSome() {
         var batch = new ByteArrayOutputStream();
-        long roomBytes = room.getAsLong();
+        long roomBytes = freeBytes.getAsLong();
         int lines = 0;
         long takenBytes = 0;
         do {
@@ -180,7 +180,7 @@ final class AuditFile implements AutoCloseable {
             return true;
         }
         boolean fits = line.mayUseReserve()
-                && roomBytes >= LEAST_ROOM_BYTES
+                && roomBytes >= MIN_FREE_BYTES
                 && usedReserveBytes + length <= USABLE_RESERVE_BYTES;
         usedReserveBytes += fits ? length : 0;
         return fits;

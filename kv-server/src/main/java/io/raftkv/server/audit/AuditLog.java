@@ -71,17 +71,17 @@ public final class AuditLog implements AutoCloseable {
      * Opens the log, and continues an existing file.
      *
      * @param methods the names of all methods of the server
-     * @param room the bytes that may be written; see {@link AuditSpace#beside}
+     * @param freeBytes the bytes that may be written; see {@link AuditSpace#beside}
      * @throws StartRefusedException if the file cannot be written, or the settings name an unknown method
      */
-    public static AuditLog open(AuditSettings settings, Set<String> methods, LongSupplier room, InstantSource clock) {
+    public static AuditLog open(AuditSettings settings, Set<String> methods, LongSupplier freeBytes, InstantSource clock) {
         for (var name : settings.methods()) {
             if (!methods.contains(name) && !name.equals(AuditSettings.ALL) && !name.equals(AuditSettings.CHANGES)) {
                 throw new StartRefusedException("--audit-log-methods '" + name + "': expected '" + AuditSettings.CHANGES
                         + "', '" + AuditSettings.ALL + "', or some of " + String.join(", ", new TreeSet<>(methods)));
             }
         }
-        return new AuditLog(settings, clock, AuditFile.open(settings, room, lines -> gap(lines, clock)));
+        return new AuditLog(settings, clock, AuditFile.open(settings, freeBytes, lines -> gap(lines, clock)));
     }
 
     /** Registers the counter of lost lines. */

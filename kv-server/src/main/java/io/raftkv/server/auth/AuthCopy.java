@@ -2,8 +2,8 @@ package io.raftkv.server.auth;
 
 import io.raftkv.client.proto.etcdserverpb.AuthStatusResponse;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.rights.AuthChanges;
-import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.permissions.AuthChanges;
+import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

@@ -7,7 +7,7 @@ import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.SetTokenKey;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;

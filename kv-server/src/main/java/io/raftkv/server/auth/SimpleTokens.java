@@ -1,8 +1,8 @@
 package io.raftkv.server.auth;
 
 import com.google.protobuf.ByteString;
-import io.raftkv.server.rights.AuthState;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.AuthState;
+import io.raftkv.server.permissions.Caller;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -2,8 +2,8 @@ package io.raftkv.server.auth;
 
 import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.rights.AuthState;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.AuthState;
+import io.raftkv.server.permissions.Caller;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 

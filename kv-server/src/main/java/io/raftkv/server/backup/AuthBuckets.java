@@ -7,7 +7,7 @@ import io.raftkv.client.proto.authpb.User;
 import io.raftkv.server.bbolt.DamagedFileException;
 import io.raftkv.server.proto.AuthSettings;
 import io.raftkv.server.proto.StoredUser;
-import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.permissions.AuthState;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WholeLog implements AutoCloseable {
     private static final long BATCH_BYTES = 2 << 20;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final OrderedStore data;
     private final MvccStore store;
@@ -82,7 +82,7 @@ public final class WholeLog implements AutoCloseable {
     private static List<LogEntry> read(RaftNode<?> node, long from, long maxBytes) throws IOException {
         try {
             return node.readLog(from, maxBytes)
-                    .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
             throw new IOException("the log cannot be read; see the server's log", e);

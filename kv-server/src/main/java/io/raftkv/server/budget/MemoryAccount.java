@@ -20,7 +20,7 @@ public final class MemoryAccount {
     static final long PROGRESS_BYTES = 64 << 10;
 
     /** A client that neglects only some of its calls gets this many times the usual timeout. */
-    static final int PATIENCE_FOR_ONE_CALL = 10;
+    static final int TIMEOUT_FOR_ONE_CALL = 10;
 
     private static final int LONGEST_NAME = 100;
 
@@ -39,7 +39,7 @@ public final class MemoryAccount {
 
     private final MemoryBudget budget;
     private final String client;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final Runnable disconnect;
     private final Executor whenCaughtUp;
     private final AtomicLong moved = new AtomicLong();
@@ -68,10 +68,10 @@ public final class MemoryAccount {
 
     private boolean isEvicted;
 
-    MemoryAccount(MemoryBudget budget, String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
+    MemoryAccount(MemoryBudget budget, String client, Duration timeout, Runnable disconnect, Executor whenCaughtUp) {
         this.budget = budget;
         this.client = client;
-        this.patienceNanos = patience.toNanos();
+        this.timeoutNanos = timeout.toNanos();
         this.disconnect = disconnect;
         this.whenCaughtUp = whenCaughtUp;
         this.progressAt = budget.now();
@@ -232,8 +232,8 @@ public final class MemoryAccount {
         return Math.min(longestWait(now), now - progressAt);
     }
 
-    boolean hasExhaustedPatience(long now) {
-        return stalledNanos(now) >= patienceNanos || longestWait(now) >= PATIENCE_FOR_ONE_CALL * patienceNanos;
+    boolean hasTimedOut(long now) {
+        return stalledNanos(now) >= timeoutNanos || longestWait(now) >= TIMEOUT_FOR_ONE_CALL * timeoutNanos;
     }
 
     private long longestWait(long now) {
@@ -258,7 +258,7 @@ public final class MemoryAccount {
         String facts;
         synchronized (budget) {
             long now = budget.now();
-            isEvicted = hasExhaustedPatience(now) || stalledNanos(now) >= Math.max(1, stalledNanos);
+            isEvicted = hasTimedOut(now) || stalledNanos(now) >= Math.max(1, stalledNanos);
             if (!isEvicted) {
                 return;
             }

@@ -148,11 +148,11 @@ public final class MemoryBudget implements AutoCloseable {
      * Opens the account of a connection. It needs no closing.
      *
      * @param client its address, for the log
-     * @param patience how long it may make no progress while memory is short
+     * @param timeout how long it may make no progress while memory is short
      * @param disconnect must end all calls of the connection and drop their unsent responses, without blocking
      */
-    public MemoryAccount open(String client, Duration patience, Runnable disconnect) {
-        return open(client, patience, disconnect, Runnable::run);
+    public MemoryAccount open(String client, Duration timeout, Runnable disconnect) {
+        return open(client, timeout, disconnect, Runnable::run);
     }
 
     /**
@@ -160,8 +160,8 @@ public final class MemoryBudget implements AutoCloseable {
      *
      * @param whenCaughtUp runs a task after that thread has done the work which is due for the connection
      */
-    public MemoryAccount open(String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
-        return new MemoryAccount(this, client, patience, disconnect, whenCaughtUp);
+    public MemoryAccount open(String client, Duration timeout, Runnable disconnect, Executor whenCaughtUp) {
+        return new MemoryAccount(this, client, timeout, disconnect, whenCaughtUp);
     }
 
     /** The size of the largest response, in bytes. */
@@ -355,8 +355,8 @@ public final class MemoryBudget implements AutoCloseable {
         boolean isUrgent = isOverdrawnBy(returning);
         for (var account : accounts) {
             long nanos = account.stalledNanos(now);
-            boolean losesPatience = isUrgent && nanos > 0 && account.held() > MODEST_BYTES;
-            if (!account.isEvicted() && (account.hasExhaustedPatience(now) || losesPatience)) {
+            boolean timesOutEarly = isUrgent && nanos > 0 && account.held() > MODEST_BYTES;
+            if (!account.isEvicted() && (account.hasTimedOut(now) || timesOutEarly)) {
                 stalled.add(new Stalled(account, account.held(), (double) account.held() * nanos));
             }
         }

@@ -115,14 +115,14 @@ public final class Catalog {
      * planned has never run, and one that was {@linkplain Assignment#NEVER_USED never used} has stored nothing. So if the others
      * are no majority, the group has never committed an entry, and it has no data to lose.
      */
-    public boolean needsFounders(Keyspace keyspace) {
+    public boolean needsInitialMembers(Keyspace keyspace) {
         long absent = keyspace.replicas().stream()
                 .filter(keyspace::votes)
-                .filter(founder -> founder.stage() == Assignment.Stage.PLANNED
-                        ? founder.isLost() || !machine(founder.machine()).isUp()
-                        : founder.trouble().equals(Assignment.NEVER_USED))
+                .filter(initialMember -> initialMember.stage() == Assignment.Stage.PLANNED
+                        ? initialMember.isLost() || !machine(initialMember.machine()).isUp()
+                        : initialMember.trouble().equals(Assignment.NEVER_USED))
                 .count();
-        return 2 * absent >= keyspace.founders().size();
+        return 2 * absent >= keyspace.initialMembers().size();
     }
 
     /**

@@ -84,7 +84,7 @@ public final class CatalogRecords {
                 .setPreferred(keyspace.preferred())
                 .setCopiesAuth(keyspace.copiesAuth())
                 .setOrigin(keyspace.origin());
-        keyspace.founders()
+        keyspace.initialMembers()
                 .forEach((server, machine) -> stored.addFounders(
                         StoredAssignment.newBuilder().setServer(server).setMachine(machine)));
         for (Assignment replica : keyspace.replicas()) {
@@ -116,14 +116,14 @@ public final class CatalogRecords {
     }
 
     private static Keyspace decode(StoredKeyspace stored) {
-        var founders = new TreeMap<Long, Long>();
-        stored.getFoundersList().forEach(founder -> founders.put(founder.getServer(), founder.getMachine()));
+        var initialMembers = new TreeMap<Long, Long>();
+        stored.getFoundersList().forEach(initialMember -> initialMembers.put(initialMember.getServer(), initialMember.getMachine()));
         return new Keyspace(
                 stored.getGroup(),
                 stored.getName(),
                 stored.getWantedReplicas(),
                 stored.getQuotaBytes(),
-                founders,
+                initialMembers,
                 stored.getReplicasList().stream().map(CatalogRecords::decode).toList(),
                 stored.getLeader(),
                 stored.getTerm(),

@@ -88,11 +88,11 @@ record CatalogRules(Catalog catalog) {
                 restore.getMachinesCount() >= 1 && restore.getMachinesCount() <= added.wantedReplicas(),
                 INVALID_ARGUMENT,
                 "keyspace " + added.name() + " needs 1 to " + added.wantedReplicas() + " founders");
-        var founders = new TreeMap<Long, Long>();
+        var initialMembers = new TreeMap<Long, Long>();
         var replicas = new ArrayList<Assignment>();
         for (long machine : restore.getMachinesList()) {
             long server = added.group() + 1 + replicas.size();
-            founders.put(server, machine);
+            initialMembers.put(server, machine);
             replicas.add(Assignment.planned(server, machine, false).at(Stage.VOTER));
         }
         var restored = new Keyspace(
@@ -100,11 +100,11 @@ record CatalogRules(Catalog catalog) {
                 added.name(),
                 added.wantedReplicas(),
                 added.quotaBytes(),
-                founders,
+                initialMembers,
                 replicas,
                 0,
                 0,
-                founders.firstKey(),
+                initialMembers.firstKey(),
                 added.copiesAuth(),
                 restore.getOrigin());
         return rest.with(restored, restore.getAdd().getRate());
@@ -143,17 +143,17 @@ record CatalogRules(Catalog catalog) {
     /** New initial members are a new, empty group, so they replace only one that has never had a leader. */
     private Keyspace found(CatalogChange.Found found) {
         Keyspace old = keyspace(found.getGroup());
-        require(catalog.needsFounders(old), FAILED_PRECONDITION, "keyspace " + old.name() + " is already placed");
+        require(catalog.needsInitialMembers(old), FAILED_PRECONDITION, "keyspace " + old.name() + " is already placed");
         require(
                 found.getMachinesCount() >= 1 && found.getMachinesCount() <= old.wantedReplicas(),
                 INVALID_ARGUMENT,
                 "keyspace " + old.name() + " needs 1 to " + old.wantedReplicas() + " founders");
-        var founders = new TreeMap<Long, Long>();
+        var initialMembers = new TreeMap<Long, Long>();
         var replicas = new ArrayList<Assignment>();
         for (long machine : found.getMachinesList()) {
             requirePlace(replicas, machine);
             long server = catalog.lastId() + 1 + replicas.size();
-            founders.put(server, machine);
+            initialMembers.put(server, machine);
             replicas.add(Assignment.planned(server, machine, false));
         }
         return new Keyspace(
@@ -161,11 +161,11 @@ record CatalogRules(Catalog catalog) {
                 old.name(),
                 old.wantedReplicas(),
                 old.quotaBytes(),
-                founders,
+                initialMembers,
                 replicas,
                 0,
                 0,
-                founders.firstKey(),
+                initialMembers.firstKey(),
                 old.copiesAuth(),
                 0);
     }
@@ -173,7 +173,7 @@ record CatalogRules(Catalog catalog) {
     private Keyspace move(CatalogChange.Move move) {
         Keyspace keyspace = keyspace(move.getGroup());
         require(
-                !keyspace.founders().isEmpty(),
+                !keyspace.initialMembers().isEmpty(),
                 FAILED_PRECONDITION,
                 "keyspace " + keyspace.name() + " is not placed yet");
         Assignment returning = keyspace.replicaOn(move.getTo());

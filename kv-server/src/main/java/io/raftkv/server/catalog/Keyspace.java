@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param name a DNS label
  * @param wantedReplicas how many replicas it should have
  * @param quotaBytes the maximum size of its store; 0 for that of the first keyspace
- * @param founders the first configuration of its group, as machines by server id. Empty until the controller has placed
- *     the keyspace; changes only while it {@linkplain Catalog#needsFounders needs founders}
+ * @param initialMembers the first configuration of its group, as machines by server id. Empty until the controller has placed
+ *     the keyspace; changes only while it {@linkplain Catalog#needsInitialMembers needs founders}
  * @param replicas at most one for each machine, from the oldest to the newest
  * @param leader the replica that has last reported that it leads; 0 if none has, or if it has left
  * @param term the term of that report; 0 until the keyspace has had a leader
@@ -32,7 +32,7 @@ public record Keyspace(
         String name,
         int wantedReplicas,
         long quotaBytes,
-        SortedMap<Long, Long> founders,
+        SortedMap<Long, Long> initialMembers,
         List<Assignment> replicas,
         long leader,
         long term,
@@ -42,14 +42,14 @@ public record Keyspace(
 
     /** Copies the collections. */
     public Keyspace {
-        founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+        initialMembers = Collections.unmodifiableSortedMap(new TreeMap<>(initialMembers));
         replicas = List.copyOf(replicas);
     }
 
     /** The first configuration of its group. */
     public Configuration firstConfiguration() {
         var addresses = new TreeMap<Long, String>();
-        founders.forEach((server, machine) -> addresses.put(server, RaftHost.addressOf(machine)));
+        initialMembers.forEach((server, machine) -> addresses.put(server, RaftHost.addressOf(machine)));
         return Configuration.of(addresses);
     }
 
@@ -83,7 +83,7 @@ public record Keyspace(
 
     /** Whether a replica counts for the majority. An initial member does so even before it has started. */
     public boolean votes(Assignment replica) {
-        return replica.stage() == Assignment.Stage.VOTER || founders.containsKey(replica.server());
+        return replica.stage() == Assignment.Stage.VOTER || initialMembers.containsKey(replica.server());
     }
 
     /** Whether the voters that pass a test are a majority. */
@@ -119,7 +119,7 @@ public record Keyspace(
                 name,
                 wantedReplicas,
                 quotaBytes,
-                founders,
+                initialMembers,
                 next,
                 keepsLeader ? leader : 0,
                 term,
@@ -134,7 +134,7 @@ public record Keyspace(
                 name,
                 newReplicas,
                 newQuotaBytes,
-                founders,
+                initialMembers,
                 replicas,
                 leader,
                 term,
@@ -149,7 +149,7 @@ public record Keyspace(
                 name,
                 wantedReplicas,
                 quotaBytes,
-                founders,
+                initialMembers,
                 replicas,
                 newLeader,
                 newTerm,

@@ -12,7 +12,7 @@ package io.raftkv.server.config;
 public record ClientLimits(int maxWaitingRequests, int maxOpenStreams, int maxWatches, int maxWatchesPerConnection) {
 
     /** The upper bound of {@code maxWaitingRequests}, because the queue for so many requests is allocated at the start. */
-    private static final int MOST_WAITING_REQUESTS = 1 << 20;
+    private static final int MAX_WAITING_REQUESTS = 1 << 20;
 
     /** The defaults of the flags. */
     public static final ClientLimits DEFAULTS = new ClientLimits(16_384, 50_000, Integer.MAX_VALUE, 10_000);
@@ -23,9 +23,9 @@ public record ClientLimits(int maxWaitingRequests, int maxOpenStreams, int maxWa
      * @throws StartRefusedException if a value is out of bounds
      */
     public ClientLimits {
-        if (maxWaitingRequests < 1 || maxWaitingRequests > MOST_WAITING_REQUESTS) {
+        if (maxWaitingRequests < 1 || maxWaitingRequests > MAX_WAITING_REQUESTS) {
             throw new StartRefusedException("--max-waiting-requests " + maxWaitingRequests + ": must be between 1 and "
-                    + MOST_WAITING_REQUESTS);
+                    + MAX_WAITING_REQUESTS);
         }
         Flag.requireAtLeastOne("--max-open-streams", maxOpenStreams);
         Flag.requireAtLeastOne("--max-watches", maxWatches);

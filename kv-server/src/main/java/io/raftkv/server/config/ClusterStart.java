@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /** How a server without data starts. */
 public sealed interface ClusterStart {
-    /** The only instance of {@link Founding}. */
-    ClusterStart NEW = new Founding();
+    /** The only instance of {@link Bootstrapping}. */
+    ClusterStart NEW = new Bootstrapping();
 
     /** The only instance of {@link Joining}. */
     ClusterStart EXISTING = new Joining();
@@ -17,7 +17,7 @@ public sealed interface ClusterStart {
     ClusterStart JOIN = new Searching(false);
 
     /** The server forms a new cluster together with others. */
-    record Founding() implements ClusterStart {}
+    record Bootstrapping() implements ClusterStart {}
 
     /** The server becomes a member that was added to an existing cluster. */
     record Joining() implements ClusterStart {}

@@ -23,7 +23,7 @@ public record CommonSettings(ServerConfig config) {
 
     /** Equal settings have the same text, however the operator has written them. */
     private Map<String, Object> byFlag() {
-        var retention = config.upkeep().retention();
+        var retention = config.maintenance().retention();
         var tokens = config.auth().tokens();
         return Map.ofEntries(
                 Map.entry(
@@ -34,7 +34,7 @@ public record CommonSettings(ServerConfig config) {
                 Map.entry("max-request-bytes", config.limits().maxRequestBytes()),
                 Map.entry("max-learners", config.limits().maxLearners()),
                 Map.entry("strict-reconfig-check", config.limits().memberSafety() != MembershipChange.Safety.FORCED),
-                Map.entry("quota-backend-bytes", Math.max(0, config.upkeep().quotaBytes())),
+                Map.entry("quota-backend-bytes", Math.max(0, config.maintenance().quotaBytes())),
                 Map.entry("auto-compaction-mode", retention instanceof Retention.Revisions ? "revision" : "periodic"),
                 Map.entry(
                         "auto-compaction-retention",
@@ -45,7 +45,7 @@ public record CommonSettings(ServerConfig config) {
                         }),
                 Map.entry("keyspace-domain", config.keyspaces().domain()),
                 Map.entry("replace-replicas-after", printed(config.keyspaces().replaceAfter())),
-                Map.entry("corrupt-check-time", printed(config.upkeep().corruptCheckTime())),
+                Map.entry("corrupt-check-time", printed(config.maintenance().corruptCheckTime())),
                 Map.entry(
                         "auth-token",
                         tokens instanceof TokenSettings.Jwt jwt ? "jwt,sign-method=" + jwt.method() : "simple"),

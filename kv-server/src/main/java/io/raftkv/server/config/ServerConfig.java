@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param metricsUrls additional URLs that serve {@code /metrics} and {@code /health}; may be empty
  * @param logLevel the lowest level of logged messages
  * @param faultInjection whether a test can set the server's clock
- * @param upkeep the quota, automatic compaction and checks for corruption
+ * @param maintenance the quota, automatic compaction and checks for corruption
  * @param auth how clients prove their identity, if the cluster requires it
  * @param traceFile receives each step of Raft; null for no trace
  * @param requestLogs which requests are logged as slow, and the audit log
@@ -45,7 +45,7 @@ public record ServerConfig(
         List<Url> metricsUrls,
         LogLevel logLevel,
         FaultInjection faultInjection,
-        Upkeep upkeep,
+        Maintenance maintenance,
         AuthSettings auth,
         @Nullable Path traceFile,
         RequestLogs requestLogs,
@@ -107,10 +107,10 @@ public record ServerConfig(
      * @param corruptCheckTime how often the leader compares the members' data; 0 for never
      * @param initialCorruptCheck whether this server compares its data with that of the others before it takes part
      */
-    public record Upkeep(long quotaBytes, Retention retention, Duration corruptCheckTime, boolean initialCorruptCheck) {
+    public record Maintenance(long quotaBytes, Retention retention, Duration corruptCheckTime, boolean initialCorruptCheck) {
 
         /** No quota, no compaction and no checks. */
-        public static final Upkeep DEFAULTS = new Upkeep(0, Retention.EVERYTHING, Duration.ZERO, false);
+        public static final Maintenance DEFAULTS = new Maintenance(0, Retention.EVERYTHING, Duration.ZERO, false);
     }
 
     /**

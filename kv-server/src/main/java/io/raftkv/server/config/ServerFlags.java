@@ -115,7 +115,7 @@ final class ServerFlags {
             "--snapshot-catchup-entries", "N", 5000, "Number of log entries to keep for members that lag slightly.");
 
     static {
-        FLAGS.addAll(UpkeepFlags.FLAGS);
+        FLAGS.addAll(MaintenanceFlags.FLAGS);
         FLAGS.addAll(KeyspaceFlags.FLAGS);
     }
 
@@ -262,7 +262,7 @@ final class ServerFlags {
                 values.isOn(FAULT_INJECTION)
                         ? ServerConfig.FaultInjection.ENABLED
                         : ServerConfig.FaultInjection.DISABLED,
-                new UpkeepFlags(values).upkeep(),
+                new MaintenanceFlags(values).maintenance(),
                 auth(),
                 traceFile == null ? null : Path.of(traceFile),
                 new RequestLogFlags(values).requestLogs(),

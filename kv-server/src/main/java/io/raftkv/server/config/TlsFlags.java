@@ -145,19 +145,19 @@ public final class TlsFlags {
     PeerSecurity peerSecurity() {
         var certificate = pathOrNull(PEER_CERT_FILE);
         var key = pathOrNull(PEER_KEY_FILE);
-        var authorities = pathOrNull(PEER_TRUSTED_CA_FILE);
+        var caCertificates = pathOrNull(PEER_TRUSTED_CA_FILE);
         boolean clientAuth = values.isOn(PEER_CLIENT_CERT_AUTH);
-        if (certificate == null && key == null && authorities == null && !clientAuth) {
+        if (certificate == null && key == null && caCertificates == null && !clientAuth) {
             return values.isOn(PEER_AUTO_TLS) ? new PeerSecurity.Encrypted(options()) : new PeerSecurity.Plaintext();
         }
-        if (certificate == null || key == null || authorities == null) {
+        if (certificate == null || key == null || caCertificates == null) {
             throw new StartRefusedException(
                     "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file are all required for TLS between members");
         }
         return new PeerSecurity.Tls(
                 certificate,
                 key,
-                authorities,
+                caCertificates,
                 clientAuth ? PeerSecurity.ClientAuth.REQUIRED : PeerSecurity.ClientAuth.NONE,
                 options());
     }

@@ -47,7 +47,7 @@ final class DirectoryFindings {
                         Problem.NO_ANSWER,
                         path + " cannot be examined: " + reason,
                         "for a running server, use 'kvctl diagnose' without --data-dir. Otherwise run this command"
-                                + " with the server's user and version, and with room for a copy of its logs in the"
+                                + " with the server's user and version, and with free space for a copy of its logs in the"
                                 + " temporary directory");
             case Directory.Damaged(var path, var owner, var reason, var replicas) ->
                 report(

@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 public final class AdjustableClock implements LongSupplier {
 
     /** The slowest rate, in microseconds gained per second. */
-    public static final long MOST_LOST = -1_000_000;
+    public static final long MAX_LOST = -1_000_000;
 
     /** The fastest rate, in microseconds gained per second. */
-    public static final long MOST_GAINED = 10_000_000;
+    public static final long MAX_GAINED = 10_000_000;
 
     private static final double MILLION = 1_000_000;
 
@@ -46,14 +46,14 @@ public final class AdjustableClock implements LongSupplier {
     /**
      * Changes the rate of the clock.
      *
-     * @param partsPerMillion microseconds gained per second, from {@link #MOST_LOST} (the clock stands still) to {@link
-     *     #MOST_GAINED}
+     * @param partsPerMillion microseconds gained per second, from {@link #MAX_LOST} (the clock stands still) to {@link
+     *     #MAX_GAINED}
      * @throws IllegalArgumentException if the value is out of this range
      */
     public synchronized void drift(long partsPerMillion) {
-        if (partsPerMillion < MOST_LOST || partsPerMillion > MOST_GAINED) {
+        if (partsPerMillion < MAX_LOST || partsPerMillion > MAX_GAINED) {
             throw new IllegalArgumentException("a drift of " + partsPerMillion + " parts per million: must be from "
-                    + MOST_LOST + " to " + MOST_GAINED);
+                    + MAX_LOST + " to " + MAX_GAINED);
         }
         change(beneath(), 1 + partsPerMillion / MILLION);
     }

@@ -125,7 +125,7 @@ final class Layout {
         return candidates.stream()
                 .max(Comparator.comparingLong(Machine::roomBytes))
                 .flatMap(roomiest -> candidates.stream()
-                        .filter(machine -> hasAsMuchRoom(machine, roomiest))
+                        .filter(machine -> hasAsMuchSpace(machine, roomiest))
                         .min(Comparator.<Machine>comparingInt(machine -> replicasOn(machine.id()))
                                 .thenComparingLong(machine -> -machine.roomBytes())));
     }
@@ -143,7 +143,7 @@ final class Layout {
                 .orElse(null);
     }
 
-    static boolean hasAsMuchRoom(Machine machine, Machine other) {
+    static boolean hasAsMuchSpace(Machine machine, Machine other) {
         return machine.roomBytes() >= ALIKE * other.roomBytes();
     }
 }

@@ -32,7 +32,7 @@ final class LocalReplica {
     static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** How long the first leader waits for the other initial members. */
-    private static final long FOUNDERS_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long INITIAL_MEMBERS_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final String MISSING = "its data is missing";
     private static final String MOVED_ASIDE = "its data may be in a directory damaged-* in the data directory there";
@@ -133,7 +133,7 @@ final class LocalReplica {
 
     private boolean isAdopted(Keyspace keyspace) {
         return keyspace.origin() != 0
-                && keyspace.founders().containsKey(replica.server())
+                && keyspace.initialMembers().containsKey(replica.server())
                 && site.adopt(new Launch(keyspace, replica));
     }
 
@@ -146,11 +146,11 @@ final class LocalReplica {
         if (running == null
                 || keyspace.term() > 0
                 || running.status().lastLogIndex() > 0
-                || !keyspace.founders().containsKey(replica.server())) {
+                || !keyspace.initialMembers().containsKey(replica.server())) {
             return;
         }
-        boolean mayElect = keyspace.isMajority(founder ->
-                !founder.isLost() && catalog.machine(founder.machine()).health() != Machine.Health.GONE);
+        boolean mayElect = keyspace.isMajority(initialMember ->
+                !initialMember.isLost() && catalog.machine(initialMember.machine()).health() != Machine.Health.GONE);
         if (mayElect || !attempts.mayBegin(now) || !wouldBeginAgainWithoutThis(catalog)) {
             return;
         }
@@ -178,7 +178,7 @@ final class LocalReplica {
 
     private boolean wouldBeginAgainWithoutThis(Catalog catalog) {
         Catalog after = catalog.after(Changes.lost(replica.group(), replica.server(), Assignment.NEVER_USED));
-        return after.needsFounders(Objects.requireNonNull(after.keyspace(replica.group())));
+        return after.needsInitialMembers(Objects.requireNonNull(after.keyspace(replica.group())));
     }
 
     /** The first leader asks for votes as soon as it starts, so it waits until enough initial members can answer. */
@@ -187,7 +187,7 @@ final class LocalReplica {
         long listening = keyspace.replicas().stream()
                 .filter(other -> other.server() != replica.server() && other.stage() == Stage.VOTER)
                 .count();
-        if (launch.leadsFirst() && listening < keyspace.founders().size() / 2 && now < knownSince + FOUNDERS_NANOS) {
+        if (launch.leadsFirst() && listening < keyspace.initialMembers().size() / 2 && now < knownSince + INITIAL_MEMBERS_NANOS) {
             return;
         }
 

@@ -32,7 +32,7 @@ public interface LocalReplicas {
      *
      * @return false if there is no store with the id {@link Keyspace#origin}
      */
-    default boolean adopt(Launch founder) {
+    default boolean adopt(Launch initialMember) {
         return false;
     }
 

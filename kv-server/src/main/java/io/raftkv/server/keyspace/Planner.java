@@ -81,7 +81,7 @@ final class Planner {
 
     /** A majority of the replicas is enough to begin with. The others are added when there is a place for them. */
     private void found(Keyspace keyspace) {
-        if (!layout.catalog().needsFounders(keyspace)) {
+        if (!layout.catalog().needsInitialMembers(keyspace)) {
             return;
         }
         var chosen = new ArrayList<Machine>();
@@ -109,7 +109,7 @@ final class Planner {
 
     /** New replicas copy the data of the others, so nothing helps a keyspace that has no majority. */
     private void repair(Keyspace keyspace) {
-        if (layout.catalog().needsFounders(keyspace)) {
+        if (layout.catalog().needsInitialMembers(keyspace)) {
             return;
         }
         if (!layout.hasMajority(keyspace)) {
@@ -258,7 +258,7 @@ final class Planner {
             int load = layout.replicasOn(replica.machine());
             var target = layout.best(freePlaces(keyspace, replica).stream()
                     .filter(machine -> layout.replicasOn(machine.id()) <= load - 2)
-                    .filter(machine -> Layout.hasAsMuchRoom(machine, layout.machineOf(replica)))
+                    .filter(machine -> Layout.hasAsMuchSpace(machine, layout.machineOf(replica)))
                     .toList());
             if (target.isPresent()) {
                 long to = target.get().id();

@@ -73,7 +73,7 @@ record StatusReport(Layout layout, PlacementPlan plan, Map<Long, ReplicaSurvey.S
     }
 
     static Condition conditionOf(Layout layout, Keyspace keyspace) {
-        if (!layout.catalog().needsFounders(keyspace) && !layout.hasMajority(keyspace)) {
+        if (!layout.catalog().needsInitialMembers(keyspace) && !layout.hasMajority(keyspace)) {
             return Condition.NO_MAJORITY;
         }
         if (keyspace.term() == 0) {

@@ -27,7 +27,7 @@ import org.yaml.snakeyaml.error.YAMLException;
  */
 record ApiServer(Map<String, String> environment, Path account) {
 
-    private static final int PATIENCE_MILLIS = 3_000;
+    private static final int TIMEOUT_MILLIS = 3_000;
 
     /** The API server as Kubernetes announces it to every container. */
     static ApiServer ofThisPod() {
@@ -75,8 +75,8 @@ record ApiServer(Map<String, String> environment, Path account) {
             var url = new URI("https", null, host, port, path, null, null).toURL();
             var connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
             connection.setSSLSocketFactory(trustingTheCluster().getSocketFactory());
-            connection.setConnectTimeout(PATIENCE_MILLIS);
-            connection.setReadTimeout(PATIENCE_MILLIS);
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
             connection.setInstanceFollowRedirects(false);
             connection.setRequestProperty("Accept", "application/json");
             connection.setRequestProperty(
@@ -89,15 +89,15 @@ record ApiServer(Map<String, String> environment, Path account) {
     }
 
     private SSLContext trustingTheCluster() throws IOException, GeneralSecurityException {
-        var authorities = KeyStore.getInstance("jks");
-        authorities.load(null, null);
+        var caCertificates = KeyStore.getInstance("jks");
+        caCertificates.load(null, null);
         try (var file = Files.newInputStream(account.resolve("ca.crt"))) {
             for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-                authorities.setCertificateEntry("authority-" + authorities.size(), certificate);
+                caCertificates.setCertificateEntry("authority-" + caCertificates.size(), certificate);
             }
         }
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(authorities);
+        trust.init(caCertificates);
         var context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
         return context;

@@ -23,13 +23,13 @@ import picocli.CommandLine.Spec;
 public final class StatefulSetCommand implements Runnable {
 
     /** How long the cluster may take to copy replicas. Shorter than the grace period in the chart. */
-    private static final Duration PATIENCE_FOR_COPIES = Duration.ofMinutes(14);
+    private static final Duration TIMEOUT_FOR_COPIES = Duration.ofMinutes(14);
 
     /** How long a pod that the set has given up tries to leave without progress. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** How long other pods try without progress. Most of them are only being restarted. */
-    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
 
     /** On a busy machine, the first attempts can use up the timeout. */
     private static final int MIN_ATTEMPTS = 5;
@@ -93,13 +93,13 @@ public final class StatefulSetCommand implements Runnable {
     private int shrink(Shrinking shrinking, int ownOrdinal) throws InterruptedException {
         long begin = System.nanoTime();
         long since = begin;
-        var patience = SHORT_PATIENCE;
+        var timeout = SHORT_TIMEOUT;
         for (int attempts = 1; ; attempts++) {
             String trouble;
             try {
                 // Asked before each removal, because the set may have grown again.
                 int replicas = ApiServer.ofThisPod().replicas(shrinking.statefulSet());
-                patience = ownOrdinal >= replicas ? PATIENCE : SHORT_PATIENCE;
+                timeout = ownOrdinal >= replicas ? TIMEOUT : SHORT_TIMEOUT;
                 var progress = shrinking.attempt(replicas);
                 var obstacles = switch (progress) {
                     case DRAINING -> List.of("the replicas of a member are still being moved");
@@ -111,7 +111,7 @@ public final class StatefulSetCommand implements Runnable {
                 };
                 if (!obstacles.isEmpty()) {
                     since = System.nanoTime();
-                    if (since - begin > PATIENCE_FOR_COPIES.toNanos()) {
+                    if (since - begin > TIMEOUT_FOR_COPIES.toNanos()) {
                         spec.commandLine()
                                 .getErr()
                                 .println("kvutl statefulset shrink: " + String.join("; ", obstacles)
@@ -137,7 +137,7 @@ public final class StatefulSetCommand implements Runnable {
             } catch (PeerClient.NoAnswerException refused) {
                 trouble = "the cluster did not remove a member: " + refused.getMessage();
             }
-            if (attempts >= MIN_ATTEMPTS && System.nanoTime() - since > patience.toNanos()) {
+            if (attempts >= MIN_ATTEMPTS && System.nanoTime() - since > timeout.toNanos()) {
                 spec.commandLine()
                         .getErr()
                         .println("kvutl statefulset shrink: " + trouble

@@ -4,7 +4,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.server.mvcc.RangeReader.RangePart;
 import io.raftkv.server.mvcc.ResponseLimit;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -50,14 +50,14 @@ public final class RangeParts {
     /**
      * Reads the next part. Only the last part contains the count and a header.
      *
-     * @param room limits the memory; a part that does not fit is refused
+     * @param limit limits the memory; a part that does not fit is refused
      */
-    public CompletableFuture<RangeResponse> next(ResponseLimit room) {
+    public CompletableFuture<RangeResponse> next(ResponseLimit limit) {
         var request = rest;
         if (request == null) {
             throw new IllegalStateException("the last part has been read");
         }
-        ReplicatedStore.Read<RangePart> read = () -> store.keys().rangePart(request, caller, partBytes, room);
+        ReplicatedStore.Read<RangePart> read = () -> store.keys().rangePart(request, caller, partBytes, limit);
         boolean needsOnlyWhatIsHere = revision != 0 || request.getSerializable();
         return (needsOnlyWhatIsHere ? replicated.readSerializable(read) : replicated.read(read))
                 .thenApply(this::advance);

@@ -26,8 +26,8 @@ import io.raftkv.server.proto.ClaimMember;
 import io.raftkv.server.proto.ClaimMemberAnswer;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.MemberAttributes;
-import io.raftkv.server.rights.Access;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Access;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.SpaceNeeded;
@@ -162,16 +162,16 @@ public final class ReplicatedStore {
         return range(request, ResponseLimit.UNLIMITED);
     }
 
-    /** Like {@link #range(RangeRequest)}. A response that does not fit into {@code room} is refused. */
-    public CompletableFuture<RangeResponse> range(RangeRequest request, ResponseLimit room) {
+    /** Like {@link #range(RangeRequest)}. A response that does not fit into {@code limit} is refused. */
+    public CompletableFuture<RangeResponse> range(RangeRequest request, ResponseLimit limit) {
         try {
             checker.check(request);
         } catch (KvException refused) {
             return CompletableFuture.failedFuture(refused);
         }
         return request.getSerializable()
-                ? readSerializable(() -> store.keys().range(request, caller, room))
-                : read(() -> store.keys().range(request, caller, room));
+                ? readSerializable(() -> store.keys().range(request, caller, limit))
+                : read(() -> store.keys().range(request, caller, limit));
     }
 
     /**
@@ -191,16 +191,16 @@ public final class ReplicatedStore {
     }
 
     /**
-     * Like {@link #put(PutRequest)}. If the response does not fit into {@code room}, the put is executed, and the
+     * Like {@link #put(PutRequest)}. If the response does not fit into {@code limit}, the put is executed, and the
      * future fails with an error that says so.
      */
-    public CompletableFuture<PutResponse> put(PutRequest request, ResponseLimit room) {
+    public CompletableFuture<PutResponse> put(PutRequest request, ResponseLimit limit) {
         try {
             checker.check(request);
         } catch (KvException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return write(InternalRequest.newBuilder().setPut(request).build(), PutResponse.class, room);
+        return write(InternalRequest.newBuilder().setPut(request).build(), PutResponse.class, limit);
     }
 
     /** DeleteRange. */
@@ -208,14 +208,14 @@ public final class ReplicatedStore {
         return deleteRange(request, ResponseLimit.UNLIMITED);
     }
 
-    /** Like {@link #deleteRange(DeleteRangeRequest)}, with {@code room} as for a put. */
-    public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, ResponseLimit room) {
+    /** Like {@link #deleteRange(DeleteRangeRequest)}, with {@code limit} as for a put. */
+    public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, ResponseLimit limit) {
         try {
             checker.check(request);
         } catch (KvException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return write(InternalRequest.newBuilder().setDeleteRange(request).build(), DeleteRangeResponse.class, room);
+        return write(InternalRequest.newBuilder().setDeleteRange(request).build(), DeleteRangeResponse.class, limit);
     }
 
     /** Txn. A read-only Txn does not enter the log. */
@@ -224,18 +224,18 @@ public final class ReplicatedStore {
     }
 
     /**
-     * Like {@link #txn(TxnRequest)}, with {@code room} as for a Range if the Txn is read-only, otherwise as for a put.
+     * Like {@link #txn(TxnRequest)}, with {@code limit} as for a Range if the Txn is read-only, otherwise as for a put.
      */
-    public CompletableFuture<TxnResponse> txn(TxnRequest request, ResponseLimit room) {
+    public CompletableFuture<TxnResponse> txn(TxnRequest request, ResponseLimit limit) {
         try {
             checker.check(request);
         } catch (KvException refused) {
             return CompletableFuture.failedFuture(refused);
         }
         return switch (TxnRoute.of(request)) {
-            case PROPOSE -> write(InternalRequest.newBuilder().setTxn(request).build(), TxnResponse.class, room);
-            case READ_LINEARIZABLE -> read(() -> store.keys().readOnlyTxn(request, caller, room));
-            case READ_SERIALIZABLE -> readSerializable(() -> store.keys().readOnlyTxn(request, caller, room));
+            case PROPOSE -> write(InternalRequest.newBuilder().setTxn(request).build(), TxnResponse.class, limit);
+            case READ_LINEARIZABLE -> read(() -> store.keys().readOnlyTxn(request, caller, limit));
+            case READ_SERIALIZABLE -> readSerializable(() -> store.keys().readOnlyTxn(request, caller, limit));
         };
     }
 
@@ -383,9 +383,9 @@ public final class ReplicatedStore {
     }
 
     private <T extends Message> CompletableFuture<T> write(
-            InternalRequest request, Class<T> responseType, ResponseLimit room) {
+            InternalRequest request, Class<T> responseType, ResponseLimit limit) {
         try {
-            return propose(caller.sign(ticket == null ? request : ticket.on(request)), responseType, room);
+            return propose(caller.sign(ticket == null ? request : ticket.on(request)), responseType, limit);
         } catch (KvException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -406,7 +406,7 @@ public final class ReplicatedStore {
     }
 
     private <T extends Message> CompletableFuture<T> propose(
-            InternalRequest request, Class<T> responseType, ResponseLimit room) {
+            InternalRequest request, Class<T> responseType, ResponseLimit limit) {
         byte[] command = request.toByteArray();
         if (command.length > maxRequestBytes) {
             return CompletableFuture.failedFuture(new KvException(KvError.REQUEST_TOO_LARGE));
@@ -417,7 +417,7 @@ public final class ReplicatedStore {
         var times = RequestTimes.ofProposal(node);
         int weight = request.hasRenewLeases() ? 0 : command.length; // renewals skip the window, or leases could expire
         return window.propose(weight, () -> node.propose(ByteBuffer.wrap(command), times))
-                .thenCompose(result -> answer(result, responseType, room));
+                .thenCompose(result -> answer(result, responseType, limit));
     }
 
     /**
@@ -431,10 +431,10 @@ public final class ReplicatedStore {
     }
 
     private static <T extends Message> CompletableFuture<T> answer(
-            KvResult result, Class<T> responseType, ResponseLimit room) {
+            KvResult result, Class<T> responseType, ResponseLimit limit) {
         try {
             T answer = result.answer(responseType);
-            if (!room.takeAfterWrite(answer.getSerializedSize())) {
+            if (!limit.takeAfterWrite(answer.getSerializedSize())) {
                 throw new KvException(KvError.DONE_BUT_ANSWER_TOO_LARGE);
             }
             return CompletableFuture.completedFuture(answer);

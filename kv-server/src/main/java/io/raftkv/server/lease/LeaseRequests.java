@@ -16,8 +16,8 @@ import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.RenewLeasesAnswer;
-import io.raftkv.server.rights.Access;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Access;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -124,8 +124,8 @@ public final class LeaseRequests {
      * leader does not tell it, such as one of an earlier release, it is this member's.
      */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
-            LeaseTimeToLiveRequest request, Caller caller, ResponseLimit room) {
-        return ownTimeToLive(request, caller, room).thenCompose(own -> {
+            LeaseTimeToLiveRequest request, Caller caller, ResponseLimit limit) {
+        return ownTimeToLive(request, caller, limit).thenCompose(own -> {
             var others = peers;
             long leader = lessor.otherLeader();
             if (others == null || leader == 0 || own.getTTL() == NOTHING_LEFT) {
@@ -146,7 +146,7 @@ public final class LeaseRequests {
     }
 
     private CompletableFuture<LeaseTimeToLiveResponse> ownTimeToLive(
-            LeaseTimeToLiveRequest request, Caller caller, ResponseLimit room) {
+            LeaseTimeToLiveRequest request, Caller caller, ResponseLimit limit) {
         return replicated.read(() -> {
             var response = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(store.header())
@@ -157,7 +157,7 @@ public final class LeaseRequests {
                 return response.setTTL(NOTHING_LEFT).build();
             }
             if (request.getKeys()) {
-                response.addAllKeys(store.leases().keysOf(lease.id(), caller, room));
+                response.addAllKeys(store.leases().keysOf(lease.id(), caller, limit));
             }
             return response.setTTL(lessor.secondsLeft(lease))
                     .setGrantedTTL(lease.ttlSeconds())
@@ -166,10 +166,10 @@ public final class LeaseRequests {
     }
 
     /** The ids of all leases. The caller needs permission to read their keys. */
-    public CompletableFuture<LeaseLeasesResponse> all(Caller caller, ResponseLimit room) {
+    public CompletableFuture<LeaseLeasesResponse> all(Caller caller, ResponseLimit limit) {
         return replicated.read(() -> {
             var response = LeaseLeasesResponse.newBuilder().setHeader(store.header());
-            for (StoredLease lease : store.leases().all(caller, room)) {
+            for (StoredLease lease : store.leases().all(caller, limit)) {
                 response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
             }
             return response.build();

@@ -4,7 +4,7 @@ import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RenewLeasesAnswer;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

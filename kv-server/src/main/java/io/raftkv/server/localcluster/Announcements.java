@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class Announcements {
 
     /** How long the suggested commands wait for a server, as flags that each begin with a space. */
-    enum Patience {
+    enum WaitPolicy {
         /** The default timeouts of the commands. */
         ORDINARY("", ""),
         /**
@@ -31,7 +31,7 @@ final class Announcements {
         private final String flags;
         private final String etcdctlFlags;
 
-        Patience(String flags, String moreOfEtcdctl) {
+        WaitPolicy(String flags, String moreOfEtcdctl) {
             this.flags = flags;
             this.etcdctlFlags = flags + moreOfEtcdctl;
         }
@@ -42,7 +42,7 @@ final class Announcements {
 
     private final List<LocalMember> members;
     private final PrintStream out;
-    private final Patience patience;
+    private final WaitPolicy timeout;
     private final long startNanos = System.nanoTime();
     private final Set<LocalMember> ready = new HashSet<>();
     private boolean complete;
@@ -50,10 +50,10 @@ final class Announcements {
     private long progressNanos = startNanos;
     private String lastReason = "";
 
-    Announcements(List<LocalMember> members, PrintStream out, Patience patience) {
+    Announcements(List<LocalMember> members, PrintStream out, WaitPolicy timeout) {
         this.members = members;
         this.out = out;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Prints what has changed since the last call. */
@@ -112,8 +112,8 @@ final class Announcements {
         out.println("endpoints: " + endpoints);
         out.println("try:");
         var client = isOnPath("etcdctl")
-                ? "  ETCDCTL_API=3 etcdctl --endpoints=" + endpoints + patience.etcdctlFlags
-                : "  " + ScriptPath.of("kv-client/bin/kvctl") + " --endpoints=" + endpoints + patience.flags;
+                ? "  ETCDCTL_API=3 etcdctl --endpoints=" + endpoints + timeout.etcdctlFlags
+                : "  " + ScriptPath.of("kv-client/bin/kvctl") + " --endpoints=" + endpoints + timeout.flags;
         out.println(client + " put greeting hello");
         out.println(client + " get greeting");
         out.println();

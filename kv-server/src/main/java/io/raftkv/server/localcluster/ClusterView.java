@@ -17,22 +17,22 @@ import java.util.concurrent.CompletableFuture;
 final class ClusterView implements AutoCloseable {
 
     /** The timeout for requests that are repeated soon. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** The timeout for a single request, from a JVM that has just started, perhaps on a busy machine. */
-    private static final Duration LONG_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<LocalMember> members;
-    private final Duration patience;
+    private final Duration timeLimit;
     private final HttpClient client = newClient();
 
     ClusterView(List<LocalMember> members) {
-        this(members, PATIENCE);
+        this(members, TIMEOUT);
     }
 
-    private ClusterView(List<LocalMember> members, Duration patience) {
+    private ClusterView(List<LocalMember> members, Duration timeLimit) {
         this.members = members;
-        this.patience = patience;
+        this.timeLimit = timeLimit;
     }
 
     static HttpClient newClient() {
@@ -49,7 +49,7 @@ final class ClusterView implements AutoCloseable {
      */
     static void post(LocalMember member, String pathAndQuery) {
         var request = HttpRequest.newBuilder(URI.create(member.clientUrl() + pathAndQuery))
-                .timeout(LONG_PATIENCE)
+                .timeout(LONG_TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         try (var client = newClient()) {
@@ -64,7 +64,7 @@ final class ClusterView implements AutoCloseable {
 
     /** A view that waits longer for answers. */
     static ClusterView forOneQuestion(List<LocalMember> members) {
-        return new ClusterView(members, LONG_PATIENCE);
+        return new ClusterView(members, LONG_TIMEOUT);
     }
 
     /** The current status of the servers, in the order of the members, without those that do not answer. */
@@ -80,7 +80,7 @@ final class ClusterView implements AutoCloseable {
 
     private CompletableFuture<Optional<LocalStatus>> ask(LocalMember member) {
         var request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/metrics"))
-                .timeout(patience)
+                .timeout(timeLimit)
                 .build();
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .thenApply(answer -> LocalStatus.parse(answer.body()))

@@ -23,7 +23,7 @@ final class Foreground {
     private static final String PAGE = "watch it at:  ";
 
     /** How long a detached cluster may take to become ready. */
-    private static final Duration START_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private final List<LocalMember> members;
     private final PrintStream out;
@@ -62,7 +62,7 @@ final class Foreground {
         cluster.start(members);
         watch.begin();
         stopAtExit(cluster::stop);
-        var announcements = new Announcements(members, out, Announcements.Patience.ORDINARY);
+        var announcements = new Announcements(members, out, Announcements.WaitPolicy.ORDINARY);
         try (var view = new ClusterView(members)) {
             while (!watch.isStopped()) {
                 if (watch.isDead() && !announcements.isComplete()) {
@@ -112,7 +112,7 @@ final class Foreground {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))); // it has the token
         var output = new LogTail(log);
         Process supervisor = ServerLauncher.inBackground(command, log).start();
-        long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
             boolean hasEnded = supervisor.waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS);
             for (String line : output.newLines()) {
@@ -148,8 +148,8 @@ final class Foreground {
         var watch = new ClusterEvents(cluster, members, null, out);
         cluster.start(members);
         watch.begin();
-        var announcements = new Announcements(members, out, Announcements.Patience.ORDINARY);
-        long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+        var announcements = new Announcements(members, out, Announcements.WaitPolicy.ORDINARY);
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         try (var view = new ClusterView(members)) {
             while (!announcements.isComplete()) {
                 if (watch.isDead() || System.nanoTime() > deadline) {
@@ -177,7 +177,7 @@ final class Foreground {
             cluster.close();
             file.write(LocalClusterState.stopped(members));
         });
-        var announcements = new Announcements(members, out, Announcements.Patience.OF_A_DEBUGGER);
+        var announcements = new Announcements(members, out, Announcements.WaitPolicy.OF_A_DEBUGGER);
         try (var view = new ClusterView(members)) {
             while (!announcements.isComplete()) {
                 announcements.update(view);

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 final class LocalClients implements AutoCloseable {
 
     /** The keys in an overview. */
-    private static final int MOST_KEYS = 12;
+    private static final int MAX_KEYS = 12;
 
     private static final int PUTS_AT_ONCE = 100;
 
@@ -94,7 +94,7 @@ final class LocalClients implements AutoCloseable {
     /** Begins to read a server's own state, which adds no step to Raft, unless such a read is in progress. */
     void refreshKeys(LocalMember server) {
         if (asked.add(server)) {
-            var first = Get.of(KeyRange.all()).limit(MOST_KEYS).consistency(Get.Consistency.SERIALIZABLE);
+            var first = Get.of(KeyRange.all()).limit(MAX_KEYS).consistency(Get.Consistency.SERIALIZABLE);
             var unused = at(server).getAsync(first).whenComplete((result, failure) -> {
                 keys.put(server.name(), failure == null ? keysOf(result) : new Keys(List.of(), 0, reason(failure)));
                 asked.remove(server);

@@ -18,7 +18,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
 
     static final String DEFAULT_DIRECTORY = "raft-kv.data";
 
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final Set<String> ROLES = Set.of("leader", "follower");
 
     /**
@@ -40,7 +40,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 .ifPresent(process -> {
                     if (!process.awaitEnd(Duration.ofSeconds(3))) { // it ends by itself if the cluster was stopped
                         process.kill();
-                        process.awaitEnd(STOP_PATIENCE);
+                        process.awaitEnd(STOP_TIMEOUT);
                     }
                 });
         SupervisorFile.delete(directory());
@@ -65,10 +65,10 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         state.processes().values().forEach(LocalProcess::terminate);
         for (var member : state.members()) {
             state.process(member).ifPresent(process -> {
-                if (!process.awaitEnd(STOP_PATIENCE)) {
+                if (!process.awaitEnd(STOP_TIMEOUT)) {
                     process.kill();
                     out.println(
-                            member.name() + " did not stop within " + STOP_PATIENCE.toSeconds() + " s and was killed");
+                            member.name() + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s and was killed");
                 }
             });
         }
@@ -146,7 +146,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         var member = memberAlone(name);
         var process = requireRunning(member);
         process.kill();
-        process.awaitEnd(STOP_PATIENCE);
+        process.awaitEnd(STOP_TIMEOUT);
         return member.name() + " was killed; start it again with: " + command("restart " + member.name());
     }
 
@@ -212,9 +212,9 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         var member = state.member(name);
         state.process(member).ifPresent(process -> {
             process.terminate();
-            if (!process.awaitEnd(STOP_PATIENCE)) {
+            if (!process.awaitEnd(STOP_TIMEOUT)) {
                 process.kill();
-                process.awaitEnd(STOP_PATIENCE);
+                process.awaitEnd(STOP_TIMEOUT);
             }
         });
         LocalLayout.requireFreePorts(List.of(member), directory());

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.server.lease.LeaseRequests;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -35,10 +35,10 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.RequestText;
 import io.raftkv.server.store.rocksdb.DamageListener;
 import io.raftkv.server.store.rocksdb.RocksStore;
-import io.raftkv.server.upkeep.DiskUse;
-import io.raftkv.server.upkeep.FreeSpaceWatch;
-import io.raftkv.server.upkeep.InitialCorruptCheck;
-import io.raftkv.server.upkeep.PeerHashSurvey;
+import io.raftkv.server.maintenance.DiskUse;
+import io.raftkv.server.maintenance.FreeSpaceWatch;
+import io.raftkv.server.maintenance.InitialCorruptCheck;
+import io.raftkv.server.maintenance.PeerHashSurvey;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -113,8 +113,8 @@ public final class FirstMember {
         var store = new MvccStore(rocks, settings.store());
         parts.add(store.compaction());
 
-        var founders = bootstrap.askFounders(identity);
-        if (founders != null) {
+        var initialMembers = bootstrap.askInitialMembers(identity);
+        if (initialMembers != null) {
             machine.discovery().found();
         }
         bootstrap.noteParticipants(identity, disk, store.memberAttributes());
@@ -124,19 +124,19 @@ public final class FirstMember {
         var resources = resources(environment, readers);
         var node = ThisMachine.startNode(settings, resources, environment, store);
         started.set(node);
-        if (founders != null) {
-            founders.await(node.participation(), waitingPorts::show);
+        if (initialMembers != null) {
+            initialMembers.await(node.participation(), waitingPorts::show);
         }
         bootstrap.started(identity);
 
-        boolean isFirstStart = founders != null;
+        boolean isFirstStart = initialMembers != null;
         var opened = isFirstStart
                 ? Replica.openFirstTime(settings, resources, node, store)
                 : Replica.open(settings, resources, node, store);
         parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, List.of(node)));
-        ThisMachine.flushRegularly(rocks::flushIfThereIsRoom, parts);
+        ThisMachine.flushRegularly(rocks::flushIfSpaceAllows, parts);
         new DiskUse(config.dataDir())
-                .register(resources.registry(), store, config.upkeep().quotaBytes());
+                .register(resources.registry(), store, config.maintenance().quotaBytes());
         return opened;
     }
 
@@ -205,7 +205,7 @@ public final class FirstMember {
     public void checkForCorruption() {
         var hashes = new PeerHashSurvey(identity.clusterId(), this::peersToCompareWith, machine.peers());
         var corruptionCheck = replica.checkForCorruption(hashes);
-        if (config.upkeep().initialCorruptCheck()) {
+        if (config.maintenance().initialCorruptCheck()) {
             InitialCorruptCheck.run(corruptionCheck, replica.requests(), identity);
         }
     }

@@ -31,7 +31,7 @@ import io.raftkv.server.replica.ReplicaResources;
 import io.raftkv.server.replica.ReplicaSettings;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.OrderedStore;
-import io.raftkv.server.upkeep.PeerHashSurvey;
+import io.raftkv.server.maintenance.PeerHashSurvey;
 import io.raftkv.server.watch.WatchMemory;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -170,7 +170,7 @@ public final class FurtherKeyspaces {
             replica.setQuota(
                     keyspace.quotaBytes() > 0
                             ? keyspace.quotaBytes()
-                            : machine.config().upkeep().quotaBytes());
+                            : machine.config().maintenance().quotaBytes());
         }
     }
 

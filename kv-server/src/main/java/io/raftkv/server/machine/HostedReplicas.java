@@ -21,8 +21,8 @@ import io.raftkv.server.members.FormerData;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.rocksdb.DamageListener;
 import io.raftkv.server.store.rocksdb.SharedRocks;
-import io.raftkv.server.upkeep.DiskUse;
-import io.raftkv.server.upkeep.FreeSpaceWatch;
+import io.raftkv.server.maintenance.DiskUse;
+import io.raftkv.server.maintenance.FreeSpaceWatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -177,7 +177,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         var checks = parts.add(new SharedScheduler(environment));
         var watch = new FreeSpaceWatch(rocks::followFreeSpace, nodes.values());
         var freeSpace = parts.add(new AfterWrites(checks, "free-space", watch, FREE_SPACE_WINDOW, FREE_SPACE_AT_REST));
-        ThisMachine.flushRegularly(rocks::flushIfThereIsRoom, parts);
+        ThisMachine.flushRegularly(rocks::flushIfSpaceAllows, parts);
         new DiskUse(machine.config().dataDir())
                 .registerKeyspaces(machine.meters().registry());
         return new Shared(host, rocks, checks, freeSpace, parts);
@@ -230,14 +230,14 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     /** The store gets its id last, so an interruption leaves it for the next attempt. */
     @Override
-    public boolean adopt(Launch founder) {
+    public boolean adopt(Launch initialMember) {
         var storage = shared;
-        long origin = founder.keyspace().origin();
+        long origin = initialMember.keyspace().origin();
         if (storage == null || !storage.rocks().ids().contains(origin)) {
             return false;
         }
-        storage.host().create(founder.replica(), StoreRestore.logStart(founder.configuration()));
-        return storage.rocks().rename(origin, founder.replica().server());
+        storage.host().create(initialMember.replica(), StoreRestore.logStart(initialMember.configuration()));
+        return storage.rocks().rename(origin, initialMember.replica().server());
     }
 
     @Override

@@ -70,30 +70,30 @@ public final class Admission {
     }
 
     /** Tells a new server which member it is, after adding or replacing that member if the server asks for it. */
-    public CompletableFuture<MemberIdAllocator.Answer> admit(NewcomerRequest newcomer) {
-        return CompletableFuture.runAsync(() -> check(newcomer), NEW_THREAD)
+    public CompletableFuture<MemberIdAllocator.Answer> admit(NewcomerRequest joiningMember) {
+        return CompletableFuture.runAsync(() -> check(joiningMember), NEW_THREAD)
                 .thenCompose(checked -> enlistment.directory().latest())
-                .thenCompose(roster -> enlist(newcomer, roster));
+                .thenCompose(roster -> enlist(joiningMember, roster));
     }
 
     /**
      * Replaces the member whose id an operator has given to a new server, unless that member still runs. This is how a
      * damaged member is repaired in every cluster, so it needs neither the token nor {@link #requireTrust}.
      */
-    public CompletableFuture<MemberIdAllocator.Answer> replace(NewcomerRequest newcomer) {
-        long replaced = newcomer.getReplacedId();
+    public CompletableFuture<MemberIdAllocator.Answer> replace(NewcomerRequest joiningMember) {
+        long replaced = joiningMember.getReplacedId();
         return enlistment
                 .directory()
                 .latest()
                 .thenAcceptAsync(
                         roster -> {
-                            var there = roster.findByPeerUrl(PeerUrls.canonical(newcomer.getPeerUrlsList()));
+                            var there = roster.findByPeerUrl(PeerUrls.canonical(joiningMember.getPeerUrlsList()));
                             if (there != null && there.id() == replaced) {
                                 limited(() -> requireStopped(there));
                             }
                         },
                         NEW_THREAD)
-                .thenCompose(checked -> enlistment.replace(newcomer, replaced));
+                .thenCompose(checked -> enlistment.replace(joiningMember, replaced));
     }
 
     /**
@@ -120,21 +120,21 @@ public final class Admission {
         });
     }
 
-    private void check(NewcomerRequest newcomer) {
+    private void check(NewcomerRequest joiningMember) {
         var token = identity.token().isEmpty() ? config.cluster().token() : identity.token();
         // A restore needs no token, so the one in the flags is valid, too.
         boolean isConfigured = identity.origin() == ClusterIdentity.Origin.RESTORED
-                && newcomer.getToken().equals(config.cluster().token());
-        if (!newcomer.getToken().equals(token) && !isConfigured) {
+                && joiningMember.getToken().equals(config.cluster().token());
+        if (!joiningMember.getToken().equals(token) && !isConfigured) {
             throw new RefusedException("this cluster has another --initial-cluster-token"
                     + (identity.origin() == ClusterIdentity.Origin.RESTORED ? ", that of its restore" : ""));
         }
-        var urls = PeerUrls.canonical(newcomer.getPeerUrlsList());
+        var urls = PeerUrls.canonical(joiningMember.getPeerUrlsList());
         if (urls.size() > 1) {
             throw new MemberException(MemberError.INVALID_URLS);
         }
 
-        limited(() -> requireAt(urls.getFirst(), newcomer));
+        limited(() -> requireAt(urls.getFirst(), joiningMember));
     }
 
     private void limited(Runnable check) {
@@ -148,9 +148,9 @@ public final class Admission {
         }
     }
 
-    private void requireAt(String url, NewcomerRequest newcomer) {
+    private void requireAt(String url, NewcomerRequest joiningMember) {
         try {
-            if (peers.candidate(Url.parse("peer URL", url)).getId() != FounderCandidate.idOf(newcomer)) {
+            if (peers.candidate(Url.parse("peer URL", url)).getId() != BootstrapCandidate.idOf(joiningMember)) {
                 throw new RefusedException("the peer URL " + url + " leads to another server");
             }
         } catch (PeerClient.NoAnswerException silent) {
@@ -184,26 +184,26 @@ public final class Admission {
         }
     }
 
-    private CompletableFuture<MemberIdAllocator.Answer> enlist(NewcomerRequest newcomer, Roster roster) {
-        if (newcomer.getAdds() || newcomer.getReplacedId() != 0) {
+    private CompletableFuture<MemberIdAllocator.Answer> enlist(NewcomerRequest joiningMember, Roster roster) {
+        if (joiningMember.getAdds() || joiningMember.getReplacedId() != 0) {
             requireTrust();
         }
-        var urls = PeerUrls.canonical(newcomer.getPeerUrlsList());
-        requireFittingName(newcomer.getName(), urls, roster);
-        if (roster.findByPeerUrl(urls) == null && newcomer.getAdds()) {
+        var urls = PeerUrls.canonical(joiningMember.getPeerUrlsList());
+        requireFittingName(joiningMember.getName(), urls, roster);
+        if (roster.findByPeerUrl(urls) == null && joiningMember.getAdds()) {
             LOG.info("adding a member at the request of its server peerUrls={}", urls);
             return enlistment
                     .changes()
                     .add(urls, ClusterMember.Role.JOINING)
-                    .thenCompose(added -> enlistment.join(newcomer));
+                    .thenCompose(added -> enlistment.join(joiningMember));
         }
-        if (newcomer.getReplacedId() == 0) {
-            return enlistment.join(newcomer);
+        if (joiningMember.getReplacedId() == 0) {
+            return enlistment.join(joiningMember);
         }
         LOG.info(
                 "replacing a member at the request of its server, which has lost its data member={}",
-                Long.toHexString(newcomer.getReplacedId()));
-        return enlistment.replace(newcomer, newcomer.getReplacedId());
+                Long.toHexString(joiningMember.getReplacedId()));
+        return enlistment.replace(joiningMember, joiningMember.getReplacedId());
     }
 
     private static void requireFittingName(String name, List<String> urls, Roster roster) {

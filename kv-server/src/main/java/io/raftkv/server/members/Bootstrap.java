@@ -60,8 +60,8 @@ public final class Bootstrap {
      *
      * @throws StartRefusedException if it is not
      */
-    public void checkFounder() {
-        if (config.cluster().startUnlessLost() instanceof ClusterStart.Founding && file.read() == null) {
+    public void checkInitialMember() {
+        if (config.cluster().startUnlessLost() instanceof ClusterStart.Bootstrapping && file.read() == null) {
             config.ownEntry();
         }
     }
@@ -108,7 +108,7 @@ public final class Bootstrap {
     }
 
     private ClusterIdentity checkedForOtherClusters(ClusterIdentity identity) {
-        new FoundersSurvey(config, peers, identity, otherUrls(identity)).requireNoOtherCluster();
+        new BootstrapSurvey(config, peers, identity, otherUrls(identity)).requireNoOtherCluster();
         return identity;
     }
 
@@ -118,9 +118,9 @@ public final class Bootstrap {
         var start = config.cluster().start();
         // If there is data but no file, this is an initial member whose first start was interrupted.
         var state = config.cluster().startUnlessLost();
-        boolean founds = state instanceof ClusterStart.Founding || (hasData() && !state.equals(ClusterStart.JOIN));
+        boolean founds = state instanceof ClusterStart.Bootstrapping || (hasData() && !state.equals(ClusterStart.JOIN));
         if (founds && !(start instanceof ClusterStart.RebuildingIfLost && hasRunBefore())) {
-            return checkedForOtherClusters(ClusterIdentity.founding(config));
+            return checkedForOtherClusters(ClusterIdentity.bootstrapping(config));
         }
         return config.cluster().isAutomatic() ? new ClusterDiscovery(config, peers, null, waiting).find() : join();
     }
@@ -154,13 +154,13 @@ public final class Bootstrap {
      * @throws StartRefusedException if the server must not form this cluster
      * @throws MemberRemovedException if this member was removed from the cluster
      */
-    public @Nullable FoundersSurvey askFounders(ClusterIdentity identity) {
+    public @Nullable BootstrapSurvey askInitialMembers(ClusterIdentity identity) {
         var written = file.read();
         if (written != null && !written.isRestored()) {
             return null;
         }
         // Even if there is data: a server that had lost its disk may have written it before it was refused.
-        var survey = new FoundersSurvey(config, peers, identity, otherUrls(identity));
+        var survey = new BootstrapSurvey(config, peers, identity, otherUrls(identity));
         survey.refuseIfAnyoneObjects();
         return survey;
     }
@@ -213,7 +213,7 @@ public final class Bootstrap {
         String token = config.cluster().token();
         var start = config.cluster().startUnlessLost();
         boolean sameCluster = written.origin() != ClusterIdentity.Origin.FOUNDER
-                || !(start instanceof ClusterStart.Founding || start instanceof ClusterStart.Searching)
+                || !(start instanceof ClusterStart.Bootstrapping || start instanceof ClusterStart.Searching)
                 || token.equals(InitialCluster.DEFAULT_TOKEN)
                 || token.equals(written.token());
         if (!written.name().equals(config.name()) || !sameCluster) {
@@ -283,23 +283,23 @@ public final class Bootstrap {
     /** Asks the members which of them this server is. */
     private ClusterIdentity join() {
         var claim = new ClaimFile(config.dataDir());
-        var newcomer = NewcomerQuestion.of(config, claim);
-        var answer = newcomer.ask(peers::join);
+        var joiningMember = JoinRequest.of(config, claim);
+        var answer = joiningMember.ask(peers::join);
         return switch (answer.getOutcome()) {
             case ENLISTED -> {
-                var identity = newcomer.identity(answer);
+                var identity = joiningMember.identity(answer);
                 file.write(new MemberFile.Content(identity, MemberFile.Progress.ENLISTED));
                 claim.delete();
                 yield identity;
             }
             case NO_SUCH_MEMBER ->
                 throw new StartRefusedException("none of the members of cluster "
-                        + Long.toHexString(answer.getClusterId()) + " has the peer URL " + newcomer.peerUrl()
-                        + "; add this server first (kvctl member add --peer-urls=" + newcomer.peerUrl()
+                        + Long.toHexString(answer.getClusterId()) + " has the peer URL " + joiningMember.peerUrl()
+                        + "; add this server first (kvctl member add --peer-urls=" + joiningMember.peerUrl()
                         + "), or correct --initial-advertise-peer-urls. The members are "
-                        + NewcomerQuestion.print(answer.getMembersList()));
-            case STARTED_BEFORE -> throw newcomer.startedBefore(answer);
-            case OTHER_MEMBER, REPLICAS_NEEDED, UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
+                        + JoinRequest.print(answer.getMembersList()));
+            case STARTED_BEFORE -> throw joiningMember.startedBefore(answer);
+            case OTHER_MEMBER, REPLICAS_NEEDED, UNKNOWN, UNRECOGNIZED -> throw JoinRequest.otherVersion();
         };
     }
 

@@ -45,9 +45,9 @@ final class ClusterDiscovery {
     private final Consumer<String> waiting;
     private final MemberFile file;
     private final ClaimFile claim;
-    private final NewcomerQuestion question;
+    private final JoinRequest question;
     private final CandidateAnswer own;
-    private final FounderCandidate candidate;
+    private final BootstrapCandidate candidate;
 
     /** The member whose data this server lacks, and since when that is known; 0 before. */
     private long lost;
@@ -71,19 +71,19 @@ final class ClusterDiscovery {
         this.file = new MemberFile(config.dataDir());
         this.claim = new ClaimFile(config.dataDir());
         boolean searches = config.cluster().startUnlessLost() instanceof ClusterStart.Searching;
-        var request = NewcomerQuestion.of(config, claim).request().toBuilder()
+        var request = JoinRequest.of(config, claim).request().toBuilder()
                 .setToken(config.cluster().token())
                 .setAdds(searches)
                 .build();
-        this.question = new NewcomerQuestion(config, request);
+        this.question = new JoinRequest(config, request);
         this.own = CandidateAnswer.newBuilder()
-                .setId(FounderCandidate.idOf(request))
+                .setId(BootstrapCandidate.idOf(request))
                 .setFounders(
                         searches && !hasFormerData()
-                                ? ClusterIdentity.founding(config).clusterId()
+                                ? ClusterIdentity.bootstrapping(config).clusterId()
                                 : 0)
                 .build();
-        this.candidate = new FounderCandidate(own, config.cluster().abandoned());
+        this.candidate = new BootstrapCandidate(own, config.cluster().abandoned());
     }
 
     /** The peer URLs of the other initial members. */
@@ -176,8 +176,8 @@ final class ClusterDiscovery {
             return waitFor("the members of --initial-cluster belong to different clusters: " + String.join(", ", places)
                     + "; correct this flag, or stop the servers of a cluster that a recovery has replaced");
         }
-        var asFounder = foundedWithThisServer(List.copyOf(answers.values()));
-        return asFounder != null ? asFounder : join(answers);
+        var asInitialMember = foundedWithThisServer(List.copyOf(answers.values()));
+        return asInitialMember != null ? asInitialMember : join(answers);
     }
 
     private @Nullable ClusterIdentity found() {
@@ -198,12 +198,12 @@ final class ClusterDiscovery {
             return waitFor("no cluster found, and a new one is formed only when all members of --initial-cluster run"
                     + " without data; start " + silent);
         }
-        var founders = new ArrayList<ClusterMember>();
+        var initialMembers = new ArrayList<ClusterMember>();
         for (var entry : config.cluster().members()) {
             var answer = candidates.getOrDefault(entry.peerUrl(), current);
             if (answer.getFounders() != own.getFounders()
                     || answer.getId() == 0
-                    || founders.stream().anyMatch(other -> other.id() == answer.getId())) {
+                    || initialMembers.stream().anyMatch(other -> other.id() == answer.getId())) {
                 return waitFor(
                         entry.peerUrl() + " would not form the same cluster; all initial members need the same"
                                 + " --initial-cluster and --initial-cluster-token, --initial-cluster-state=auto or join, and no data");
@@ -214,14 +214,14 @@ final class ClusterDiscovery {
             if (answer.getIsListening()) {
                 return null;
             }
-            founders.add(new ClusterMember(
+            initialMembers.add(new ClusterMember(
                     answer.getId(),
                     entry.name(),
                     List.of(entry.peerUrl().toString()),
                     List.of(),
                     ClusterMember.Role.VOTER));
         }
-        return founder(founders);
+        return initialMember(initialMembers);
     }
 
     /** The identity of this server if another initial member was faster, and has counted this server in; otherwise null. */
@@ -231,18 +231,18 @@ final class ClusterDiscovery {
                 .anyMatch(member -> member.getId() == own.getId() && member.getStarted());
         return answers.stream()
                 .map(MembersAnswer::getFoundersList)
-                .filter(founders -> !hasRun && founders.stream().anyMatch(founder -> founder.getId() == own.getId()))
-                .map(founders ->
-                        founder(founders.stream().map(NewcomerQuestion::member).toList()))
+                .filter(initialMembers -> !hasRun && initialMembers.stream().anyMatch(initialMember -> initialMember.getId() == own.getId()))
+                .map(initialMembers ->
+                        initialMember(initialMembers.stream().map(JoinRequest::member).toList()))
                 .findFirst()
                 .orElse(null);
     }
 
-    private ClusterIdentity founder(List<ClusterMember> founders) {
+    private ClusterIdentity initialMember(List<ClusterMember> initialMembers) {
         var self = new ClusterMember(
                 own.getId(), config.name(), List.of(question.peerUrl()), List.of(), ClusterMember.Role.VOTER);
-        return ClusterIdentity.founding(
-                ClusterIdentity.Origin.FOUNDER, self, founders, config.cluster().token(), "");
+        return ClusterIdentity.bootstrapping(
+                ClusterIdentity.Origin.FOUNDER, self, initialMembers, config.cluster().token(), "");
     }
 
     private @Nullable ClusterIdentity join(Map<Url, MembersAnswer> answers) {
@@ -278,7 +278,7 @@ final class ClusterDiscovery {
                 waitFor("no member has the peer URL of this server; add it (kvctl member add " + config.name()
                         + " --peer-urls=" + question.peerUrl() + ")");
             case STARTED_BEFORE, OTHER_MEMBER -> awaitData(answer);
-            case REPLICAS_NEEDED, UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
+            case REPLICAS_NEEDED, UNKNOWN, UNRECOGNIZED -> throw JoinRequest.otherVersion();
         };
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * The permanent identity of this server and of its cluster. The ids of a new cluster and its initial members are hashes of the
  * settings of their first start (names, peer URLs, token). So all initial members know all ids without asking each other, and
  * clusters with different settings never accept each other's messages. The ids of initial members with {@code
- * --initial-cluster-state=auto} also depend on their disks, see {@link FounderCandidate}.
+ * --initial-cluster-state=auto} also depend on their disks, see {@link BootstrapCandidate}.
  *
  * @param clusterId 64-bit, never 0
  * @param memberId 64-bit, never 0
@@ -49,9 +49,9 @@ public record ClusterIdentity(
     /**
      * The identity of an initial member with this configuration. It does not depend on the order of {@code --initial-cluster}.
      */
-    public static ClusterIdentity founding(ServerConfig config) {
+    public static ClusterIdentity bootstrapping(ServerConfig config) {
         var token = config.cluster().token();
-        return founding(Origin.FOUNDER, config.ownEntry(), config.cluster().members(), token, "");
+        return bootstrapping(Origin.FOUNDER, config.ownEntry(), config.cluster().members(), token, "");
     }
 
     /**
@@ -61,22 +61,22 @@ public record ClusterIdentity(
      *
      * @param data identifies the restored data
      */
-    public static ClusterIdentity restored(InitialMember own, List<InitialMember> founders, String token, String data) {
-        String unique = founders.size() == 1 ? UUID.randomUUID().toString() : data;
-        return founding(Origin.RESTORED, own, founders, token, unique);
+    public static ClusterIdentity restored(InitialMember own, List<InitialMember> initialMembers, String token, String data) {
+        String unique = initialMembers.size() == 1 ? UUID.randomUUID().toString() : data;
+        return bootstrapping(Origin.RESTORED, own, initialMembers, token, unique);
     }
 
-    private static ClusterIdentity founding(
-            Origin origin, InitialMember own, List<InitialMember> founders, String token, String data) {
+    private static ClusterIdentity bootstrapping(
+            Origin origin, InitialMember own, List<InitialMember> initialMembers, String token, String data) {
         var members =
-                founders.stream().map(member -> founder(member, token + data)).toList();
-        return founding(origin, founder(own, token + data), members, token, data);
+                initialMembers.stream().map(member -> initialMember(member, token + data)).toList();
+        return bootstrapping(origin, initialMember(own, token + data), members, token, data);
     }
 
     /** The identity of one of these initial members, whose ids are already known. */
-    static ClusterIdentity founding(
-            Origin origin, ClusterMember own, List<ClusterMember> founders, String token, String data) {
-        var members = founders.stream()
+    static ClusterIdentity bootstrapping(
+            Origin origin, ClusterMember own, List<ClusterMember> initialMembers, String token, String data) {
+        var members = initialMembers.stream()
                 .sorted((a, b) -> Long.compareUnsigned(a.id(), b.id()))
                 .toList();
         var ids = String.join(",", members.stream().map(ClusterMember::hexId).toList());
@@ -86,7 +86,7 @@ public record ClusterIdentity(
         return new ClusterIdentity(cluster, own.id(), own.name(), origin, token, members);
     }
 
-    private static ClusterMember founder(InitialMember member, String token) {
+    private static ClusterMember initialMember(InitialMember member, String token) {
         var url = member.peerUrl().toString();
         return new ClusterMember(
                 MemberIds.hash("member", token, member.name(), url),
@@ -137,7 +137,7 @@ public record ClusterIdentity(
     }
 
     /** The known names of the members that formed the cluster. */
-    public Map<Long, String> founderNames() {
+    public Map<Long, String> initialMemberNames() {
         return switch (origin) {
             case FOUNDER, RESTORED ->
                 members.stream().collect(Collectors.toMap(ClusterMember::id, ClusterMember::name));

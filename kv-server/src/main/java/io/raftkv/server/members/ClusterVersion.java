@@ -6,7 +6,7 @@ import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

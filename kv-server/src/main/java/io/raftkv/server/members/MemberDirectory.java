@@ -11,13 +11,13 @@ import java.util.function.Function;
 /**
  * Provides the list of members. Safe for use by any thread; nothing blocks.
  *
- * @param founderNames the known names of the members that formed the cluster
+ * @param initialMemberNames the known names of the members that formed the cluster
  * @param timer completes after a time, without blocking a thread. {@link MemberChanges} uses it, too
  */
 public record MemberDirectory(
         RaftNode<?> node,
         ReplicatedStore store,
-        Map<Long, String> founderNames,
+        Map<Long, String> initialMemberNames,
         Function<Duration, CompletableFuture<Void>> timer) {
 
     /** The members according to everything committed before this call. Fails like {@link RaftNode#read()}. */
@@ -33,7 +33,7 @@ public record MemberDirectory(
     public CompletableFuture<Roster> known() {
         return store.memberAttributes().thenCombine(store.retiredMembers(), (told, retired) -> {
             var status = node.status();
-            return Roster.of(status.configuration(), status.configurationIsCommitted(), told, retired, founderNames);
+            return Roster.of(status.configuration(), status.configurationIsCommitted(), told, retired, initialMemberNames);
         });
     }
 
@@ -42,7 +42,7 @@ public record MemberDirectory(
         return store.memberAttributes()
                 .thenCombine(
                         store.retiredMembers(),
-                        (told, retired) -> Roster.of(committed, true, told, retired, founderNames));
+                        (told, retired) -> Roster.of(committed, true, told, retired, initialMemberNames));
     }
 
     /** A read can complete shortly before the node's status includes the entries that it waited for. */

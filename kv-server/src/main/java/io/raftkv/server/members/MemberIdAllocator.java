@@ -34,16 +34,16 @@ public record MemberIdAllocator(MemberDirectory directory, MemberChanges changes
      * Finds the added member that a new server is. This is never a voter, because an added member must catch up before
      * it votes.
      */
-    public CompletableFuture<Answer> join(NewcomerRequest newcomer) {
+    public CompletableFuture<Answer> join(NewcomerRequest joiningMember) {
         return directory.latest().thenCompose(roster -> {
-            var member = roster.findByPeerUrl(PeerUrls.canonical(newcomer.getPeerUrlsList()));
+            var member = roster.findByPeerUrl(PeerUrls.canonical(joiningMember.getPeerUrlsList()));
             if (member == null) {
                 return CompletableFuture.completedFuture(new Answer(Outcome.NO_SUCH_MEMBER, 0, roster));
             }
             if (member.role() == ClusterMember.Role.VOTER) {
                 return CompletableFuture.completedFuture(new Answer(Outcome.STARTED_BEFORE, 0, roster));
             }
-            return claim(member.id(), newcomer, roster);
+            return claim(member.id(), joiningMember, roster);
         });
     }
 
@@ -53,37 +53,37 @@ public record MemberIdAllocator(MemberDirectory directory, MemberChanges changes
      *
      * @param replaced id of the member to replace
      */
-    public CompletableFuture<Answer> replace(NewcomerRequest newcomer, long replaced) {
+    public CompletableFuture<Answer> replace(NewcomerRequest joiningMember, long replaced) {
         return directory.latest().thenCompose(roster -> {
-            var there = roster.findByPeerUrl(PeerUrls.canonical(newcomer.getPeerUrlsList()));
+            var there = roster.findByPeerUrl(PeerUrls.canonical(joiningMember.getPeerUrlsList()));
             if (there == null) {
                 return CompletableFuture.completedFuture(new Answer(Outcome.NO_SUCH_MEMBER, 0, roster));
             }
             if (there.id() != replaced) {
                 return roster.removed().contains(replaced)
-                        ? claim(there.id(), newcomer, roster)
+                        ? claim(there.id(), joiningMember, roster)
                         : CompletableFuture.completedFuture(new Answer(Outcome.OTHER_MEMBER, there.id(), roster));
             }
             return changes.needing(replaced).thenCompose(needing -> {
                 var stranded = needing.stream()
                         .filter(keyspace -> keyspace.replicas().stream()
-                                .anyMatch(replica -> newcomer.getReplicasList().contains(replica.server())))
+                                .anyMatch(replica -> joiningMember.getReplicasList().contains(replica.server())))
                         .map(Keyspace::name)
                         .toList();
                 return stranded.isEmpty()
                         ? changes.replace(replaced)
-                                .thenCompose(added -> claim(added.member().id(), newcomer, added.roster()))
+                                .thenCompose(added -> claim(added.member().id(), joiningMember, added.roster()))
                         : CompletableFuture.completedFuture(new Answer(Outcome.REPLICAS_NEEDED, 0, roster, stranded));
             });
         });
     }
 
-    private CompletableFuture<Answer> claim(long id, NewcomerRequest newcomer, Roster roster) {
+    private CompletableFuture<Answer> claim(long id, NewcomerRequest joiningMember, Roster roster) {
         var attributes = MemberAttributes.newBuilder()
                 .setId(id)
-                .setName(newcomer.getName())
-                .addAllClientUrls(newcomer.getClientUrlsList())
-                .setClaim(newcomer.getClaim())
+                .setName(joiningMember.getName())
+                .addAllClientUrls(joiningMember.getClientUrlsList())
+                .setClaim(joiningMember.getClaim())
                 .build();
         return store.claim(attributes)
                 .thenApply(granted -> granted

@@ -42,19 +42,19 @@ import org.slf4j.LoggerFactory;
 public final class PeerClient {
 
     /** How long servers may take to list the members. They answer from memory. */
-    private static final Duration SURVEY_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(1);
 
     /** The same with TLS, whose first handshakes take long if many servers start on one busy machine. */
-    private static final Duration SECURED_SURVEY_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration SECURED_SURVEY_TIMEOUT = Duration.ofSeconds(5);
 
     /** How long a cluster may take to accept a new server. It may have to elect a leader first. */
-    private static final Duration NEWCOMER_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(20);
 
     /** How long a replica may take to confirm that it is current. */
     public static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
     /** How long a server may take to read its entire store. */
-    private static final Duration HASH_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration HASH_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
 
@@ -76,7 +76,7 @@ public final class PeerClient {
     }
 
     private final PeerChannels channels;
-    private final Duration surveyPatience;
+    private final Duration surveyTimeout;
 
     /**
      * Creates a client that secures its connections as the other members do.
@@ -84,7 +84,7 @@ public final class PeerClient {
      * @throws StartRefusedException if a file of {@code security} cannot be used
      */
     public PeerClient(PeerSecurity security) {
-        this.surveyPatience = security instanceof PeerSecurity.Plaintext ? SURVEY_PATIENCE : SECURED_SURVEY_PATIENCE;
+        this.surveyTimeout = security instanceof PeerSecurity.Plaintext ? SURVEY_TIMEOUT : SECURED_SURVEY_TIMEOUT;
         try {
             this.channels = new PeerChannels(security);
         } catch (IllegalArgumentException unusable) {
@@ -149,7 +149,7 @@ public final class PeerClient {
             return null;
         }
         try {
-            return ask(url, PeerDiscoveryGrpc.getMembersMethod(), question, surveyPatience);
+            return ask(url, PeerDiscoveryGrpc.getMembersMethod(), question, surveyTimeout);
         } catch (NoAnswerException silent) {
             return null;
         }
@@ -174,7 +174,7 @@ public final class PeerClient {
             return null;
         }
         try {
-            return ask(url, PeerDiscoveryGrpc.getHashMethod(), question, HASH_PATIENCE);
+            return ask(url, PeerDiscoveryGrpc.getHashMethod(), question, HASH_TIMEOUT);
         } catch (NoAnswerException none) {
             LOG.info("member could not be compared url={} cause={}", url, none.getMessage());
             return null;
@@ -193,27 +193,27 @@ public final class PeerClient {
 
     /** Asks a server for the list of members, and waits as long as for the answer to a joining member. */
     MembersAnswer members(Url url) throws NoAnswerException {
-        return ask(url, PeerDiscoveryGrpc.getMembersMethod(), MembersRequest.getDefaultInstance(), NEWCOMER_PATIENCE);
+        return ask(url, PeerDiscoveryGrpc.getMembersMethod(), MembersRequest.getDefaultInstance(), JOIN_TIMEOUT);
     }
 
     /** Asks a server which member the joining member is. */
-    NewcomerAnswer join(Url url, NewcomerRequest newcomer) throws NoAnswerException {
-        return ask(url, PeerDiscoveryGrpc.getJoinMethod(), newcomer, NEWCOMER_PATIENCE);
+    NewcomerAnswer join(Url url, NewcomerRequest joiningMember) throws NoAnswerException {
+        return ask(url, PeerDiscoveryGrpc.getJoinMethod(), joiningMember, JOIN_TIMEOUT);
     }
 
     /** Asks a server to replace the member at the joining member's peer URL with the joining member. */
-    NewcomerAnswer replace(Url url, NewcomerRequest newcomer) throws NoAnswerException {
-        return ask(url, PeerDiscoveryGrpc.getReplaceMethod(), newcomer, NEWCOMER_PATIENCE);
+    NewcomerAnswer replace(Url url, NewcomerRequest joiningMember) throws NoAnswerException {
+        return ask(url, PeerDiscoveryGrpc.getReplaceMethod(), joiningMember, JOIN_TIMEOUT);
     }
 
     /** Asks a server to find, add or replace the member at the joining member's peer URL. */
-    NewcomerAnswer admit(Url url, NewcomerRequest newcomer) throws NoAnswerException {
-        return ask(url, PeerDiscoveryGrpc.getAdmitMethod(), newcomer, NEWCOMER_PATIENCE);
+    NewcomerAnswer admit(Url url, NewcomerRequest joiningMember) throws NoAnswerException {
+        return ask(url, PeerDiscoveryGrpc.getAdmitMethod(), joiningMember, JOIN_TIMEOUT);
     }
 
     /** Asks a server that is looking for its place who it is. */
     CandidateAnswer candidate(Url url) throws NoAnswerException {
-        return ask(url, PeerDiscoveryGrpc.getCandidateMethod(), CandidateRequest.getDefaultInstance(), surveyPatience);
+        return ask(url, PeerDiscoveryGrpc.getCandidateMethod(), CandidateRequest.getDefaultInstance(), surveyTimeout);
     }
 
     /** The answers of those servers that are looking for their place. */
@@ -235,7 +235,7 @@ public final class PeerClient {
      */
     public boolean dismiss(Url url, long cluster, long member) throws NoAnswerException {
         var request = DismissRequest.newBuilder().setClusterId(cluster).setMemberId(member);
-        return !ask(url, PeerDiscoveryGrpc.getDismissMethod(), request.build(), NEWCOMER_PATIENCE)
+        return !ask(url, PeerDiscoveryGrpc.getDismissMethod(), request.build(), JOIN_TIMEOUT)
                 .getIsDraining();
     }
 
@@ -243,7 +243,7 @@ public final class PeerClient {
     public List<String> obstaclesToRestart(Url url, long member) throws NoAnswerException {
         var request = DismissRequest.newBuilder().setMemberId(member).build();
         try {
-            return ask(url, PeerDiscoveryGrpc.getOkToRestartMethod(), request, NEWCOMER_PATIENCE)
+            return ask(url, PeerDiscoveryGrpc.getOkToRestartMethod(), request, JOIN_TIMEOUT)
                     .getObstaclesList();
         } catch (NoAnswerException e) {
             if (e.isOfEarlierRelease()) {
@@ -260,7 +260,7 @@ public final class PeerClient {
                 url,
                 PeerDiscoveryGrpc.getReplicasMethod(),
                 request,
-                confirm ? surveyPatience.plus(CONFIRMATION) : surveyPatience);
+                confirm ? surveyTimeout.plus(CONFIRMATION) : surveyTimeout);
     }
 
     /** A survey that listens at these URLs, secured like the requests of this client. The caller must close it. */
@@ -296,14 +296,14 @@ public final class PeerClient {
                         url,
                         PeerDiscoveryGrpc.getInitMethod(),
                         CandidateRequest.getDefaultInstance(),
-                        SECURED_SURVEY_PATIENCE)
+                        SECURED_SURVEY_TIMEOUT)
                 .getWaitingFor();
     }
 
-    private <Q, A> A ask(Url url, MethodDescriptor<Q, A> method, Q question, Duration patience)
+    private <Q, A> A ask(Url url, MethodDescriptor<Q, A> method, Q question, Duration timeout)
             throws NoAnswerException {
         try (var connection = connect(url)) {
-            return connection.ask(method, question, patience);
+            return connection.ask(method, question, timeout);
         } catch (StatusException e) {
             throw new NoAnswerException(e.getStatus());
         }

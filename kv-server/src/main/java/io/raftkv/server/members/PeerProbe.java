@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public final class PeerProbe implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final PeerConnection connection;
 
@@ -36,7 +36,7 @@ public final class PeerProbe implements AutoCloseable {
     public Optional<ClockAnswer> ask() {
         try {
             return Optional.of(
-                    connection.ask(PeerDiscoveryGrpc.getClockMethod(), ClockRequest.getDefaultInstance(), PATIENCE));
+                    connection.ask(PeerDiscoveryGrpc.getClockMethod(), ClockRequest.getDefaultInstance(), TIMEOUT));
         } catch (StatusException failed) {
             return failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                     ? Optional.of(ClockAnswer.getDefaultInstance())

@@ -115,8 +115,8 @@ final class Rebuild {
     ClusterIdentity newIdentity() {
         requireNobodyRuns();
         var data = FormerData.prepare(config, FormerData.Kind.DAMAGED);
-        var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged).givingUp(replicas());
-        var answer = newcomer.ask((url, request) -> {
+        var joiningMember = JoinRequest.of(config, claim).inThePlaceOf(damaged).givingUp(replicas());
+        var answer = joiningMember.ask((url, request) -> {
             requireSameBootstrap(url);
             var replaced = peers.replace(url, request);
             var joined = wasAddedAgain(replaced) ? peers.join(url, request) : replaced;
@@ -124,7 +124,7 @@ final class Rebuild {
         });
         return switch (answer.getOutcome()) {
             case ENLISTED -> {
-                var identity = newcomer.identity(answer);
+                var identity = joiningMember.identity(answer);
                 data.moveAside();
                 file.write(new MemberFile.Content(identity, MemberFile.Progress.ENLISTED));
                 claim.delete();
@@ -133,19 +133,19 @@ final class Rebuild {
             }
             case NO_SUCH_MEMBER ->
                 throw new StartRefusedException("none of the members of cluster "
-                        + Long.toHexString(answer.getClusterId()) + " has the peer URL " + newcomer.peerUrl()
+                        + Long.toHexString(answer.getClusterId()) + " has the peer URL " + joiningMember.peerUrl()
                         + ", so there is no member to rebuild. If this member has moved, first run kvctl member update "
-                        + Long.toHexString(damaged) + " --peer-urls=" + newcomer.peerUrl()
+                        + Long.toHexString(damaged) + " --peer-urls=" + joiningMember.peerUrl()
                         + " and start it again. The members are "
-                        + NewcomerQuestion.print(answer.getMembersList()));
+                        + JoinRequest.print(answer.getMembersList()));
             case OTHER_MEMBER ->
                 throw new StartRefusedException(
                         "--rebuild-from-peers=" + Long.toHexString(damaged) + ": the member with"
-                                + " peer URL " + newcomer.peerUrl() + " is " + Long.toHexString(answer.getMemberId())
+                                + " peer URL " + joiningMember.peerUrl() + " is " + Long.toHexString(answer.getMemberId())
                                 + "; use the id of this server's member, see kvctl member list");
             case STARTED_BEFORE ->
                 throw new StartRefusedException("member " + Long.toHexString(damaged) + " was already replaced, and the"
-                        + " new member at " + newcomer.peerUrl()
+                        + " new member at " + joiningMember.peerUrl()
                         + " has been running; if its data is"
                         + " lost, too, use its id for --rebuild-from-peers, see kvctl member list");
             case REPLICAS_NEEDED ->
@@ -157,7 +157,7 @@ final class Rebuild {
                                 + " --save=DIR' and put each back with 'kvctl keyspace"
                                 + " restore'. To give them up, move "
                                 + config.dataDir().resolve("keyspaces") + " away");
-            case UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
+            case UNKNOWN, UNRECOGNIZED -> throw JoinRequest.otherVersion();
         };
     }
 

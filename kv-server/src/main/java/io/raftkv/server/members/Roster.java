@@ -34,7 +34,7 @@ public record Roster(List<ClusterMember> members, boolean isSettled, Set<Long> s
     /**
      * Combines the Raft configuration with the attributes that members have announced.
      *
-     * @param founderNames the known names of the members that formed the cluster, for members that have announced no
+     * @param initialMemberNames the known names of the members that formed the cluster, for members that have announced no
      *     name
      */
     static Roster of(
@@ -42,7 +42,7 @@ public record Roster(List<ClusterMember> members, boolean isSettled, Set<Long> s
             boolean isCommitted,
             List<MemberAttributes> told,
             SortedSet<Long> retired,
-            Map<Long, String> founderNames) {
+            Map<Long, String> initialMemberNames) {
         Map<Long, MemberAttributes> attributes = new HashMap<>();
         told.forEach(one -> attributes.put(one.getId(), one));
         List<ClusterMember> members = new ArrayList<>();
@@ -50,7 +50,7 @@ public record Roster(List<ClusterMember> members, boolean isSettled, Set<Long> s
             var own = attributes.getOrDefault(id, MemberAttributes.getDefaultInstance());
             members.add(new ClusterMember(
                     id,
-                    own.getName().isEmpty() ? founderNames.getOrDefault(id, "") : own.getName(),
+                    own.getName().isEmpty() ? initialMemberNames.getOrDefault(id, "") : own.getName(),
                     PeerUrls.split(configuration.addresses().getOrDefault(id, "")),
                     own.getClientUrlsList(),
                     role(configuration, id)));

@@ -19,17 +19,17 @@ public final class ResponseSize {
      */
     private static final long MAX_KEYS_COUNTED = 100_000_000;
 
-    private final ResponseLimit room;
+    private final ResponseLimit limit;
     private boolean isWanted;
     private long keysCounted;
 
-    private ResponseSize(ResponseLimit room, boolean isWanted) {
-        this.room = room;
+    private ResponseSize(ResponseLimit limit, boolean isWanted) {
+        this.limit = limit;
         this.isWanted = isWanted;
     }
 
-    public static ResponseSize in(ResponseLimit room) {
-        return new ResponseSize(room, true);
+    public static ResponseSize in(ResponseLimit limit) {
+        return new ResponseSize(limit, true);
     }
 
     public static ResponseSize forNobody() {
@@ -57,7 +57,7 @@ public final class ResponseSize {
     }
 
     public boolean add(long bytes) {
-        isWanted = isWanted && room.take(bytes);
+        isWanted = isWanted && limit.take(bytes);
         return isWanted;
     }
 

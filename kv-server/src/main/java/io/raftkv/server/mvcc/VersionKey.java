@@ -117,8 +117,8 @@ public final class VersionKey {
         return versionKey.length - SUFFIX_BYTES;
     }
 
-    /** The escaped key with its terminator, followed by {@code room} unused bytes. */
-    private static byte[] escaped(ByteString userKey, int room) {
+    /** The escaped key with its terminator, followed by {@code extraBytes} unused bytes. */
+    private static byte[] escaped(ByteString userKey, int extraBytes) {
         int size = userKey.size();
         int zeros = 0;
         for (int i = 0; i < size; i++) {
@@ -126,7 +126,7 @@ public final class VersionKey {
                 zeros++;
             }
         }
-        var key = new byte[size + zeros + TERMINATOR_BYTES + room];
+        var key = new byte[size + zeros + TERMINATOR_BYTES + extraBytes];
         int at = size;
         if (zeros == 0) {
             userKey.copyTo(key, 0);

@@ -33,17 +33,17 @@ public record Health(String reason) {
         return reason.isEmpty();
     }
 
-    /** The result of a check. A check that fails, or takes longer than {@code patience}, counts as bad health. */
-    static CompletableFuture<Health> within(Duration patience, CompletableFuture<Health> check) {
+    /** The result of a check. A check that fails, or takes longer than {@code timeout}, counts as bad health. */
+    static CompletableFuture<Health> within(Duration timeout, CompletableFuture<Health> check) {
         return check.copy()
-                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> explain(failure, patience));
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> explain(failure, timeout));
     }
 
-    private static Health explain(Throwable failure, Duration patience) {
+    private static Health explain(Throwable failure, Duration timeout) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof TimeoutException
-                ? new Health("a linearizable read took longer than " + patience.toMillis() + " ms")
+                ? new Health("a linearizable read took longer than " + timeout.toMillis() + " ms")
                 : new Health(String.valueOf(cause.getMessage()));
     }
 }

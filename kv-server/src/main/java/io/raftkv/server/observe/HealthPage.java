@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
  * <p>Other keyspaces that cannot take writes are listed in the field {@code keyspaces}. They make the member unhealthy only with
  * {@code ?keyspaces=all}, because one keyspace must not take the machines of all others out of a load balancer.
  *
- * @param patience how long the check may take before the member counts as unhealthy
+ * @param timeout how long the check may take before the member counts as unhealthy
  * @param troubles those other keyspaces by name, with the reasons
  */
-public record HealthPage(HealthProbe check, Duration patience, Supplier<SortedMap<String, String>> troubles)
+public record HealthPage(HealthProbe check, Duration timeout, Supplier<SortedMap<String, String>> troubles)
         implements HttpPage {
 
     private static final int OK = 200;
@@ -57,7 +57,7 @@ public record HealthPage(HealthProbe check, Duration patience, Supplier<SortedMa
         var space =
                 parameters.contains("exclude=NOSPACE") ? CompletableFuture.completedFuture(Health.GOOD) : check.space();
         return Health.within(
-                patience,
+                timeout,
                 space.thenCompose(
                         found -> found.isGood() ? check.linearizable() : CompletableFuture.completedFuture(found)));
     }

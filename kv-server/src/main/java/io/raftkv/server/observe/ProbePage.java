@@ -30,22 +30,22 @@ public final class ProbePage implements HttpPage {
     }
 
     private final List<Check> checks;
-    private final Duration patience;
+    private final Duration timeout;
 
-    private ProbePage(List<Check> checks, Duration patience) {
+    private ProbePage(List<Check> checks, Duration timeout) {
         this.checks = checks;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
      * All pages of both probes, by path.
      *
-     * @param patience how long a check may take before it counts as failed
+     * @param timeout how long a check may take before it counts as failed
      */
-    public static Map<String, HttpPage> pages(HealthProbe member, Duration patience) {
+    public static Map<String, HttpPage> pages(HealthProbe member, Duration timeout) {
         var localRead = new Check("serializable_read", () -> CompletableFuture.completedFuture(member.local()));
         var pages = new LinkedHashMap<String, HttpPage>();
-        addTo(pages, "/livez", List.of(localRead), patience);
+        addTo(pages, "/livez", List.of(localRead), timeout);
         addTo(
                 pages,
                 "/readyz",
@@ -54,14 +54,14 @@ public final class ProbePage implements HttpPage {
                         localRead,
                         new Check("linearizable_read", member::linearizable),
                         new Check("non_learner", () -> CompletableFuture.completedFuture(member.voter()))),
-                patience);
+                timeout);
         return pages;
     }
 
-    private static void addTo(Map<String, HttpPage> pages, String path, List<Check> checks, Duration patience) {
-        pages.put(path, new ProbePage(checks, patience));
+    private static void addTo(Map<String, HttpPage> pages, String path, List<Check> checks, Duration timeout) {
+        pages.put(path, new ProbePage(checks, timeout));
         for (var check : checks) {
-            pages.put(path + "/" + check.name(), new ProbePage(List.of(check), patience));
+            pages.put(path + "/" + check.name(), new ProbePage(List.of(check), timeout));
         }
     }
 
@@ -71,7 +71,7 @@ public final class ProbePage implements HttpPage {
         boolean isVerbose = parameters.stream().anyMatch(each -> each.matches("verbose(=.*)?"));
         var results = checks.stream()
                 .filter(check -> !parameters.contains("exclude=" + check.name()))
-                .map(check -> Health.within(patience, check.run().get())
+                .map(check -> Health.within(timeout, check.run().get())
                         .thenApply(health -> new Result(check.name(), health)))
                 .toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))

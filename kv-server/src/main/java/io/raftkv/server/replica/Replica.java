@@ -25,12 +25,12 @@ import io.raftkv.server.observe.ProbePage;
 import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
-import io.raftkv.server.upkeep.Alarms;
-import io.raftkv.server.upkeep.AutoCompaction;
-import io.raftkv.server.upkeep.CorruptionCheck;
-import io.raftkv.server.upkeep.MemberHealth;
-import io.raftkv.server.upkeep.PeerHashes;
-import io.raftkv.server.upkeep.QuotaWatch;
+import io.raftkv.server.maintenance.Alarms;
+import io.raftkv.server.maintenance.AutoCompaction;
+import io.raftkv.server.maintenance.CorruptionCheck;
+import io.raftkv.server.maintenance.MemberHealth;
+import io.raftkv.server.maintenance.PeerHashes;
+import io.raftkv.server.maintenance.QuotaWatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -98,7 +98,7 @@ public final class Replica {
         this.store = store;
         var limits = settings.limits();
         store.compaction().start(resources.scheduler());
-        this.quota = new SpaceQuota(settings.upkeep().quotaBytes(), store::sizeInBytes, store.compaction());
+        this.quota = new SpaceQuota(settings.maintenance().quotaBytes(), store::sizeInBytes, store.compaction());
         this.requests = new ReplicatedStore(
                         node,
                         store,
@@ -111,7 +111,7 @@ public final class Replica {
         this.version = new ClusterVersion(node, requests);
         this.alarms = new Alarms(requests, store, version);
         alarms.register(resources.registry());
-        this.members = new MemberDirectory(node, requests, settings.self().founderNames(), resources.timer());
+        this.members = new MemberDirectory(node, requests, settings.self().initialMemberNames(), resources.timer());
         this.memberChanges = new MemberChanges(
                 node,
                 members,
@@ -137,7 +137,7 @@ public final class Replica {
     }
 
     private void compactAutomatically() {
-        var retention = settings.upkeep().retention();
+        var retention = settings.maintenance().retention();
         if (!retention.equals(Retention.EVERYTHING)) {
             var compaction =
                     new AutoCompaction(retention, () -> node.status().role() == RoleName.LEADER, store, requests);
@@ -189,7 +189,7 @@ public final class Replica {
 
     /** Compares the replicas' data regularly, if the settings ask for it. Returns the check, for other occasions. */
     public CorruptionCheck checkForCorruption(PeerHashes peers) {
-        var interval = settings.upkeep().corruptCheckTime();
+        var interval = settings.maintenance().corruptCheckTime();
         var check = new CorruptionCheck(node::status, store, requests, peers, alarms, interval);
         if (interval.isPositive()) {
             resources.lifecycle().run(resources.checks(), "corruption-check", check);
@@ -219,9 +219,9 @@ public final class Replica {
      */
     public Map<String, HttpPage> healthPages(Supplier<SortedMap<String, String>> troubles) {
         var health = new MemberHealth(node, store);
-        var patience = settings.node().requestTimeout();
-        var pages = new HashMap<>(ProbePage.pages(health, patience));
-        pages.put("/health", new HealthPage(health, patience, troubles));
+        var timeout = settings.node().requestTimeout();
+        var pages = new HashMap<>(ProbePage.pages(health, timeout));
+        pages.put("/health", new HealthPage(health, timeout, troubles));
         return pages;
     }
 

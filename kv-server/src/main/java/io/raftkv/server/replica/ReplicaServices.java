@@ -32,7 +32,7 @@ import io.raftkv.server.lock.WaitQueue;
 import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.observe.HttpEndpoints;
-import io.raftkv.server.upkeep.KeyspaceMeters;
+import io.raftkv.server.maintenance.KeyspaceMeters;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
 import java.util.ArrayList;

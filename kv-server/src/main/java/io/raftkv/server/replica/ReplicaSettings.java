@@ -8,7 +8,7 @@ import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientLimits;
 import io.raftkv.server.config.RequestLimits;
 import io.raftkv.server.config.ServerConfig;
-import io.raftkv.server.config.ServerConfig.Upkeep;
+import io.raftkv.server.config.ServerConfig.Maintenance;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.kv.RangeParts;
@@ -36,7 +36,7 @@ public record ReplicaSettings(
         RequestLimits limits,
         ClientLimits clients,
         Streams streams,
-        Upkeep upkeep,
+        Maintenance maintenance,
         AuthSettings auth) {
 
     /**
@@ -56,9 +56,9 @@ public record ReplicaSettings(
      *
      * @param name that of its machine
      * @param clientUrls where clients reach it
-     * @param founderNames the known names of the members that formed the cluster, by id
+     * @param initialMemberNames the known names of the members that formed the cluster, by id
      */
-    public record Self(String name, List<Url> clientUrls, Map<Long, String> founderNames) {}
+    public record Self(String name, List<Url> clientUrls, Map<Long, String> initialMemberNames) {}
 
     /**
      * How streams of responses are cut and paced.
@@ -87,7 +87,7 @@ public record ReplicaSettings(
                 Catalog.FIRST_NAME,
                 identity.clusterId(),
                 /* copiesAuth= */ false,
-                new Self(identity.name(), config.client().advertise(), identity.founderNames()),
+                new Self(identity.name(), config.client().advertise(), identity.initialMemberNames()),
                 defaults.withMaxCommandBytes(config.limits().maxRequestBytes())
                         .withRequests(pendingRequestsFor(clients), defaults.requestTimeout())
                         .withPersistEvery(new RaftNodeConfig.PersistEvery(
@@ -101,7 +101,7 @@ public record ReplicaSettings(
                         config.timers().watchProgressInterval(),
                         config.limits().maxMessageBytes(),
                         RangeParts.PART_BYTES),
-                config.upkeep(),
+                config.maintenance(),
                 config.auth());
     }
 
@@ -124,7 +124,7 @@ public record ReplicaSettings(
                 limits,
                 clients.ofOneKeyspace(),
                 streams,
-                new Upkeep(0, upkeep.retention(), upkeep.corruptCheckTime(), false),
+                new Maintenance(0, maintenance.retention(), maintenance.corruptCheckTime(), false),
                 auth);
     }
 

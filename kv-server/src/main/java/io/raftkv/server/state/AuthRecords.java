@@ -6,7 +6,7 @@ import com.google.protobuf.Parser;
 import io.raftkv.client.proto.authpb.Role;
 import io.raftkv.server.proto.AuthSettings;
 import io.raftkv.server.proto.StoredUser;
-import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;

@@ -10,7 +10,7 @@ import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.VersionKey;
-import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;

@@ -15,8 +15,8 @@ import io.raftkv.server.mvcc.ResponseSize;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.TxnRunner;
-import io.raftkv.server.rights.Access;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Access;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +41,14 @@ public final class KeyReads {
      * Answers a Range request from the committed state.
      *
      * @param caller needs permission to read the keys, in the state that is read
-     * @param room limits the memory; a response that does not fit is refused
+     * @param limit limits the memory; a response that does not fit is refused
      */
-    public RangeResponse range(RangeRequest request, Caller caller, ResponseLimit room) throws KvException {
-        var known = rangeOfRecentKey(request, caller, room);
+    public RangeResponse range(RangeRequest request, Caller caller, ResponseLimit limit) throws KvException {
+        var known = rangeOfRecentKey(request, caller, limit);
         if (known != null) {
             return known;
         }
-        return read(caller, room, (access, reader, answer) -> {
+        return read(caller, limit, (access, reader, answer) -> {
             access.require(request);
             return reader.range(request, answer)
                     .setHeader(mvcc.header(reader.revision()))
@@ -61,11 +61,11 @@ public final class KeyReads {
      *
      * @param caller needs permission to read the keys, in the state that is read
      * @param enoughBytes the approximate size of the part; a single pair may be larger
-     * @param room limits the memory; a part that does not fit is refused
+     * @param limit limits the memory; a part that does not fit is refused
      */
-    public RangePart rangePart(RangeRequest request, Caller caller, long enoughBytes, ResponseLimit room)
+    public RangePart rangePart(RangeRequest request, Caller caller, long enoughBytes, ResponseLimit limit)
             throws KvException {
-        return read(caller, room, (access, reader, answer) -> {
+        return read(caller, limit, (access, reader, answer) -> {
             access.require(request);
             return reader.part(request, enoughBytes, answer);
         });
@@ -81,21 +81,21 @@ public final class KeyReads {
      * state changes there is no answer, because a search may already have shown the next revision to a client, and this
      * client must not see the old one again.
      */
-    private @Nullable RangeResponse rangeOfRecentKey(RangeRequest request, Caller caller, ResponseLimit room)
+    private @Nullable RangeResponse rangeOfRecentKey(RangeRequest request, Caller caller, ResponseLimit limit)
             throws KvException {
         if (!request.getRangeEnd().isEmpty() || request.getRevision() > 0) {
             return null;
         }
         var now = mvcc.settled();
         var newest = recent.get(request.getKey());
-        var rights = mvcc.auth();
+        var permissions = mvcc.auth();
         if (now == null
                 || newest == null
                 || newest.written().main() > now.revision()
-                || rights.changedAt() != now.authChangedAt()) {
+                || permissions.changedAt() != now.authChangedAt()) {
             return null;
         }
-        new Access(rights, caller).require(request);
+        new Access(permissions, caller).require(request);
         RangeReader.check(request, now.revision(), now.compactedRevision());
         StoredVersion version = null;
         if (newest.isAlive()) {
@@ -106,7 +106,7 @@ public final class KeyReads {
             }
             version = new StoredVersion(versionKey, stored);
         }
-        var answer = ResponseSize.in(room);
+        var answer = ResponseSize.in(limit);
         var response = RangeReader.ofSingleKey(version, request, answer);
         answer.requireComplete();
         return response.setHeader(mvcc.header(now.revision())).build();
@@ -116,9 +116,9 @@ public final class KeyReads {
         T run(Access access, RangeReader reader, ResponseSize answer) throws KvException;
     }
 
-    /** Reads keys and permissions from one view. Refuses a response that does not fit into {@code room}. */
-    private <T> T read(Caller caller, ResponseLimit room, Reading<T> reading) throws KvException {
-        var answer = ResponseSize.in(room);
+    /** Reads keys and permissions from one view. Refuses a response that does not fit into {@code limit}. */
+    private <T> T read(Caller caller, ResponseLimit limit, Reading<T> reading) throws KvException {
+        var answer = ResponseSize.in(limit);
         try (var view = store.view();
                 var keys = view.cursor(Space.KEYS)) {
             var now = StoreState.of(view);
@@ -134,10 +134,10 @@ public final class KeyReads {
      * Answers a read-only Txn from the committed state; see {@link TxnRoute}.
      *
      * @param caller needs permission to read the keys of both branches, in the state that is read
-     * @param room limits the memory; a response that does not fit is refused
+     * @param limit limits the memory; a response that does not fit is refused
      */
-    public TxnResponse readOnlyTxn(TxnRequest request, Caller caller, ResponseLimit room) throws KvException {
-        return read(caller, room, (access, reader, answer) -> {
+    public TxnResponse readOnlyTxn(TxnRequest request, Caller caller, ResponseLimit limit) throws KvException {
+        return read(caller, limit, (access, reader, answer) -> {
             access.require(request);
             var response = new TxnRunner(reader, answer).run(request);
             return response.setHeader(mvcc.header(reader.revision())).build();

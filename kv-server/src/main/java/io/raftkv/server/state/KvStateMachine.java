@@ -19,7 +19,7 @@ import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.SessionOutcome;
 import io.raftkv.server.proto.SessionWrite;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -123,10 +123,10 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     @Override
     public List<KvResult> apply(List<LogEntry> commands, IntPredicate isAwaited) {
         List<KvResult> results = new ArrayList<>(commands.size());
-        var room = new BatchRoom(maxAnswerBytes);
+        var limit = new BatchLimit(maxAnswerBytes);
         try (var batch = store.newBatch()) {
             for (LogEntry command : commands) {
-                var answer = isAwaited.test(results.size()) ? ResponseSize.in(room) : ResponseSize.forNobody();
+                var answer = isAwaited.test(results.size()) ? ResponseSize.in(limit) : ResponseSize.forNobody();
                 results.add(apply(batch, decode(command), command.index(), answer));
             }
             batch.commit(commands.getLast().index());
@@ -135,10 +135,10 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     /** The remaining memory for the responses of a batch. */
-    private static final class BatchRoom implements ResponseLimit {
+    private static final class BatchLimit implements ResponseLimit {
         private long left;
 
-        BatchRoom(long left) {
+        BatchLimit(long left) {
             this.left = left;
         }
 

@@ -9,7 +9,7 @@ import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.mvcc.ResponseSize;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredLease;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.StoreTransaction;
@@ -51,10 +51,10 @@ public final class LeaseTable {
      * All leases.
      *
      * @param caller needs permission to read the keys of all leases, as in etcd
-     * @param room limits the memory; a longer list is refused
+     * @param limit limits the memory; a longer list is refused
      */
-    public List<StoredLease> all(Caller caller, ResponseLimit room) throws KvException {
-        var answer = ResponseSize.in(room);
+    public List<StoredLease> all(Caller caller, ResponseLimit limit) throws KvException {
+        var answer = ResponseSize.in(limit);
         answer.add(leaseCount * LEASE_BYTES);
         answer.requireComplete();
         try (var view = store.view()) {
@@ -92,10 +92,10 @@ public final class LeaseTable {
      * The keys that are attached to a lease, in order. Empty if the lease does not exist.
      *
      * @param caller needs permission to read all of them
-     * @param room limits the memory; a longer list is refused
+     * @param limit limits the memory; a longer list is refused
      */
-    public List<ByteString> keysOf(long lease, Caller caller, ResponseLimit room) throws KvException {
-        var answer = ResponseSize.in(room);
+    public List<ByteString> keysOf(long lease, Caller caller, ResponseLimit limit) throws KvException {
+        var answer = ResponseSize.in(limit);
         var keys = new ArrayList<ByteString>();
         try (var view = store.view()) {
             mvcc.access(view, StoreState.of(view), caller).requireReadOfLease(lease);

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public final class RequestText implements CommandText {
 
     private static final int LONGEST_WORD = 24;
-    private static final int MOST_OPERATIONS = 3;
+    private static final int MAX_OPERATIONS = 3;
 
     @Override
     public String of(ByteBuffer command) {
@@ -56,7 +56,7 @@ public final class RequestText implements CommandText {
         String condition = txn.getCompareList().stream()
                 .map(Compare::getKey)
                 .distinct()
-                .limit(MOST_OPERATIONS)
+                .limit(MAX_OPERATIONS)
                 .map(RequestText::word)
                 .collect(Collectors.joining(", "));
         return "txn" + (condition.isEmpty() ? "" : " if " + condition) + ": " + text(txn.getSuccessList())
@@ -65,10 +65,10 @@ public final class RequestText implements CommandText {
 
     private static String text(List<RequestOp> operations) {
         String first = operations.stream()
-                .limit(MOST_OPERATIONS)
+                .limit(MAX_OPERATIONS)
                 .map(RequestText::text)
                 .collect(Collectors.joining(", "));
-        return first.isEmpty() ? "nothing" : first + (operations.size() > MOST_OPERATIONS ? ", …" : "");
+        return first.isEmpty() ? "nothing" : first + (operations.size() > MAX_OPERATIONS ? ", …" : "");
     }
 
     private static String text(RequestOp operation) {

@@ -6,8 +6,8 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.transport.LogLimiter;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.rights.Access;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Access;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -49,7 +49,7 @@ final class OpenWatches {
     private long bytes;
 
     /** The state of the users and roles for which {@link #cancelForbidden} has checked all watches. */
-    private long rightsCheckedAt;
+    private long permissionsCheckedAt;
 
     /**
      * Without any streams.
@@ -180,10 +180,10 @@ final class OpenWatches {
     /** Cancels the watches whose clients have lost the right to read their keys, even if they have no events. */
     void cancelForbidden() {
         long changedAt = store.auth().changedAt();
-        if (changedAt == rightsCheckedAt) {
+        if (changedAt == permissionsCheckedAt) {
             return;
         }
-        rightsCheckedAt = changedAt;
+        permissionsCheckedAt = changedAt;
         for (WatchStream stream : List.copyOf(streams)) {
             for (OpenWatch watch : List.copyOf(stream.byId().values())) {
                 cancelIfForbidden(watch);

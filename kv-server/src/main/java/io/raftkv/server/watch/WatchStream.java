@@ -2,7 +2,7 @@ package io.raftkv.server.watch;
 
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.Scheduler;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.List;

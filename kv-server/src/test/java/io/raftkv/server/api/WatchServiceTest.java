@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when a stream with watches ends, and that nothing of it remains afterwards. */
 class WatchServiceTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
 
     private final SimulatedLocks cluster = new SimulatedLocks();
@@ -51,7 +51,7 @@ class WatchServiceTest {
     void start() throws Exception {
         var watches = cluster.waiting().line().watches();
         watches.register(meters);
-        leaderRequired = new LeaderRequired(cluster.member().environment(), () -> hasLeader, PATIENCE);
+        leaderRequired = new LeaderRequired(cluster.member().environment(), () -> hasLeader, TIMEOUT);
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(ServerInterceptors.intercept(new WatchService(watches), leaderRequired.unless(() -> false)))
                 .addService(ServerInterceptors.intercept(
@@ -143,7 +143,7 @@ class WatchServiceTest {
         awaitWatches(2);
 
         hasLeader = false;
-        cluster.letPass(PATIENCE.multipliedBy(2));
+        cluster.letPass(TIMEOUT.multipliedBy(2));
 
         await().until(() -> watch.end.isCompletedExceptionally() && observation.end.isCompletedExceptionally());
         awaitWatches(0);

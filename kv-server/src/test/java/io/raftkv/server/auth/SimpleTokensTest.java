@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.server.proto.AuthSettings;
-import io.raftkv.server.rights.AuthState;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.AuthState;
+import io.raftkv.server.permissions.Caller;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -16,7 +16,7 @@ class MemoryBudgetTest {
 
     private static final long MIB = 1 << 20;
     private static final long LIMIT = 192 * MIB;
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final EmbeddedChannel time = new EmbeddedChannel();
     private final MemoryBudget budget = new MemoryBudget(LIMIT, time.eventLoop());
@@ -28,7 +28,7 @@ class MemoryBudgetTest {
     }
 
     private MemoryAccount connect(String name) {
-        return budget.open(name, PATIENCE, () -> closed.add(name));
+        return budget.open(name, TIMEOUT, () -> closed.add(name));
     }
 
     private void pass(Duration duration) {
@@ -111,7 +111,7 @@ class MemoryBudgetTest {
     void callsThatHoldTheShareAndAllNeedMoreDoNotWaitForEachOther() {
         var account = connect("greedy");
         var calls = fill(account);
-        var newcomer = account.open().acquire(MIB, Charge.NO_TIMEOUT);
+        var joiningMember = account.open().acquire(MIB, Charge.NO_TIMEOUT);
 
         var responses = calls.stream()
                 .map(call -> call.acquire(4 * MIB, Charge.NO_TIMEOUT))
@@ -119,14 +119,14 @@ class MemoryBudgetTest {
         time.runPendingTasks();
         assertThat(responses.getFirst()).isCompletedWithValue(true);
         assertThat(responses.getLast()).isNotDone();
-        assertThat(newcomer).isNotDone();
+        assertThat(joiningMember).isNotDone();
 
         for (int i = 0; i < calls.size(); i++) {
             assertThat(responses.get(i)).isCompletedWithValue(true);
             calls.get(i).close();
             time.runPendingTasks();
         }
-        assertThat(newcomer).isCompletedWithValue(true);
+        assertThat(joiningMember).isCompletedWithValue(true);
     }
 
     @Test
@@ -138,7 +138,7 @@ class MemoryBudgetTest {
 
         pass(Duration.ofSeconds(30));
         assertThat(closed).isEmpty();
-        pass(PATIENCE);
+        pass(TIMEOUT);
         assertThat(closed).containsExactly("candidate");
     }
 
@@ -184,7 +184,7 @@ class MemoryBudgetTest {
         var victim = unread("large and old", 60 * MIB);
         pass(Duration.ofSeconds(20));
         unread("largest but recent", 80 * MIB);
-        pass(PATIENCE);
+        pass(TIMEOUT);
 
         var waiting = connect("ordinary").open().acquire(50 * MIB, Charge.NO_TIMEOUT);
         pass(MemoryBudget.TICK);
@@ -200,13 +200,13 @@ class MemoryBudgetTest {
         var reading = unread("reading", 120 * MIB);
         var unused = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
 
-        for (int i = 0; i < 2 * MemoryAccount.PATIENCE_FOR_ONE_CALL; i++) {
+        for (int i = 0; i < 2 * MemoryAccount.TIMEOUT_FOR_ONE_CALL; i++) {
             reading.account().progress(MemoryAccount.PROGRESS_BYTES);
             pass(Duration.ofSeconds(1));
         }
         assertThat(closed).isEmpty();
 
-        for (int i = 0; i < MemoryAccount.PATIENCE_FOR_ONE_CALL; i++) {
+        for (int i = 0; i < MemoryAccount.TIMEOUT_FOR_ONE_CALL; i++) {
             reading.account().progress(MemoryAccount.PROGRESS_BYTES);
             pass(Duration.ofSeconds(1));
         }
@@ -220,7 +220,7 @@ class MemoryBudgetTest {
         fill(account).forEach(charge -> charge.setSending(true));
 
         var unused = account.open().acquire(MIB, Charge.NO_TIMEOUT);
-        pass(PATIENCE.multipliedBy(2));
+        pass(TIMEOUT.multipliedBy(2));
 
         assertThat(closed).containsExactly("suspended");
     }
@@ -228,19 +228,19 @@ class MemoryBudgetTest {
     @Test
     void clientIsNotClosedForADelayOfTheServersOwnThread() {
         var lateThread = new ArrayList<Runnable>();
-        var call = budget.open("healthy", PATIENCE, () -> closed.add("healthy"), lateThread::add)
+        var call = budget.open("healthy", TIMEOUT, () -> closed.add("healthy"), lateThread::add)
                 .open();
         assertThat(call.tryAcquire(120 * MIB)).isTrue();
         call.setSending(true);
         var unused = connect("other").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
-        pass(PATIENCE.multipliedBy(2));
+        pass(TIMEOUT.multipliedBy(2));
 
         call.setSending(false);
         lateThread.removeFirst().run();
         assertThat(closed).isEmpty();
 
         call.setSending(true);
-        pass(PATIENCE.multipliedBy(2));
+        pass(TIMEOUT.multipliedBy(2));
         lateThread.removeFirst().run();
         assertThat(closed).containsExactly("healthy");
     }
@@ -260,7 +260,7 @@ class MemoryBudgetTest {
         unread("medium", MIB);
         unread("flooding", MIB).force(2 * LIMIT);
 
-        pass(PATIENCE.dividedBy(2));
+        pass(TIMEOUT.dividedBy(2));
 
         assertThat(closed).containsExactly("flooding");
     }

@@ -61,7 +61,7 @@ class CatalogTest {
 
         make(Changes.found(2, List.of(1L, 3L)));
 
-        assertThat(store.catalog().keyspace(2).founders()).containsOnlyKeys(5L, 6L);
+        assertThat(store.catalog().keyspace(2).initialMembers()).containsOnlyKeys(5L, 6L);
         assertThat(refusalOf(Changes.report(2, 4, Event.CREATED))).isEqualTo("the replica was removed");
         make(
                 Changes.report(2, 5, Event.CREATED),

@@ -140,7 +140,7 @@ class ServerCommandTest {
                         List.of(new Url(Url.Scheme.HTTP, "localhost", 9090)),
                         LogLevel.DEBUG,
                         ServerConfig.FaultInjection.ENABLED,
-                        ServerConfig.Upkeep.DEFAULTS,
+                        ServerConfig.Maintenance.DEFAULTS,
                         AuthSettings.DEFAULTS,
                         Path.of("steps.trace"),
                         RequestLogs.DEFAULTS,

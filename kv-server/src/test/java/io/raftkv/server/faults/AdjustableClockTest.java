@@ -44,7 +44,7 @@ class AdjustableClockTest {
         real.addAndGet(1_000);
         assertThat(clock.getAsLong()).isEqualTo(2_200);
 
-        clock.drift(AdjustableClock.MOST_LOST);
+        clock.drift(AdjustableClock.MAX_LOST);
         real.addAndGet(1_000);
         assertThat(clock.getAsLong()).isEqualTo(2_200);
 

@@ -211,10 +211,10 @@ class PlannerTest {
             return cluster;
         }
 
-        Cluster machine(String domain, long room) {
+        Cluster machine(String domain, long capacity) {
             lastMachine++;
             names.put(lastMachine, "n" + lastMachine);
-            apply(Changes.describe(lastMachine, domain, room));
+            apply(Changes.describe(lastMachine, domain, capacity));
             return this;
         }
 

@@ -17,7 +17,7 @@ import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
-import io.raftkv.server.upkeep.MemberHealth;
+import io.raftkv.server.maintenance.MemberHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

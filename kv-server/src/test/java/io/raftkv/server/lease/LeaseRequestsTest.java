@@ -11,7 +11,7 @@ import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.ResponseLimit;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -13,7 +13,7 @@ import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.lease.Lessor;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.watch.WatchMemory;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;

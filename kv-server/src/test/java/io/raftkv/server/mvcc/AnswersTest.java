@@ -17,7 +17,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.server.proto.InternalRequest;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;
@@ -89,25 +89,25 @@ class AnswersTest {
     void rangeOfAReadThatOutgrowsItsRoomIsRefusedAndOneWithALimitIsAnswered() throws KvException {
         var store = new Member(ROOM).store;
         assertThat(store.keys()
-                        .range(everything().build(), Caller.MEMBER, new Room(ROOM))
+                        .range(everything().build(), Caller.MEMBER, new Reservation(ROOM))
                         .getKvsCount())
                 .isEqualTo(PAIRS);
         for (var tooLarge :
                 List.of(everything(), everything().setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND))) {
-            assertThatThrownBy(() -> store.keys().range(tooLarge.build(), Caller.MEMBER, new Room(ROOM / 4)))
+            assertThatThrownBy(() -> store.keys().range(tooLarge.build(), Caller.MEMBER, new Reservation(ROOM / 4)))
                     .isInstanceOf(KvException.class)
                     .hasMessageContaining("with a limit");
             assertThat(store.keys()
-                            .range(tooLarge.setLimit(10).build(), Caller.MEMBER, new Room(ROOM / 4))
+                            .range(tooLarge.setLimit(10).build(), Caller.MEMBER, new Reservation(ROOM / 4))
                             .getKvsCount())
                     .isEqualTo(10);
         }
         assertThat(store.keys()
-                        .range(everything().setKeysOnly(true).build(), Caller.MEMBER, new Room(ROOM / 4))
+                        .range(everything().setKeysOnly(true).build(), Caller.MEMBER, new Reservation(ROOM / 4))
                         .getKvsCount())
                 .isEqualTo(PAIRS);
         assertThatThrownBy(() ->
-                        store.keys().readOnlyTxn(txn(op(everything())).build(), Caller.MEMBER, new Room(ROOM / 4)))
+                        store.keys().readOnlyTxn(txn(op(everything())).build(), Caller.MEMBER, new Reservation(ROOM / 4)))
                 .hasMessageContaining("with a limit");
     }
 
@@ -150,10 +150,10 @@ class AnswersTest {
         return request.addSuccess(op(put("written", "v")));
     }
 
-    private static final class Room implements ResponseLimit {
+    private static final class Reservation implements ResponseLimit {
         private long left;
 
-        Room(long left) {
+        Reservation(long left) {
             this.left = left;
         }
 

@@ -12,7 +12,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest.SortTarget;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.mvcc.RangeReader.RangePart;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

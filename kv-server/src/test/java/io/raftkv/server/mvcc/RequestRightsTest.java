@@ -21,7 +21,7 @@ import io.raftkv.server.auth.Users;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.OpenSession;
 import io.raftkv.server.proto.SessionWrite;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;

@@ -16,7 +16,7 @@ import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.Compare.CompareResult;
 import io.raftkv.client.proto.etcdserverpb.Compare.CompareTarget;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.TxnRoute;
 import io.raftkv.server.store.Space;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class PagesTest {
 
-    private static final Duration PATIENCE = Duration.ofMillis(10);
+    private static final Duration TIMEOUT = Duration.ofMillis(10);
 
     @Test
     void aHealthyMemberAnswersAsEtcdDoes() {
@@ -41,7 +41,7 @@ class PagesTest {
     @Test
     void aFullDiskIsBadHealthUnlessItIsExcluded() {
         var full = new Member(CompletableFuture.completedFuture(Health.GOOD), new Health("ALARM NOSPACE"), Health.GOOD);
-        var page = new HealthPage(full, PATIENCE, TreeMap::new);
+        var page = new HealthPage(full, TIMEOUT, TreeMap::new);
 
         assertThat(answer(page, "").status()).isEqualTo(503);
         assertThat(answer(page, "").body()).contains("ALARM NOSPACE");
@@ -56,14 +56,14 @@ class PagesTest {
                 new Health("ALARM NOSPACE"),
                 Health.GOOD);
 
-        assertThat(answer(new HealthPage(failed, PATIENCE, TreeMap::new), "").body())
+        assertThat(answer(new HealthPage(failed, TIMEOUT, TreeMap::new), "").body())
                 .contains("\"failed\"");
     }
 
     @Test
     void probesAnswerOkAndListTheirChecksOnRequest() {
         var pages = ProbePage.pages(
-                new Member(CompletableFuture.completedFuture(Health.GOOD), Health.GOOD, Health.GOOD), PATIENCE);
+                new Member(CompletableFuture.completedFuture(Health.GOOD), Health.GOOD, Health.GOOD), TIMEOUT);
 
         assertThat(answer(pages.get("/livez"), "")).isEqualTo(HttpAnswer.text(200, "ok"));
         assertThat(answer(pages.get("/readyz"), "verbose").body()).isEqualTo("""
@@ -82,7 +82,7 @@ class PagesTest {
                         CompletableFuture.completedFuture(new Health("no leader")),
                         Health.GOOD,
                         new Health("not supported for learner")),
-                PATIENCE);
+                TIMEOUT);
 
         assertThat(answer(pages.get("/livez"), "").status()).isEqualTo(200);
         assertThat(answer(pages.get("/readyz"), "exclude=non_learner")).isEqualTo(HttpAnswer.text(503, """
@@ -125,7 +125,7 @@ class PagesTest {
 
     private static HttpAnswer health(CompletableFuture<Health> linearizable, String query) {
         return answer(
-                new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), PATIENCE, TreeMap::new), query);
+                new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), TIMEOUT, TreeMap::new), query);
     }
 
     private static HttpAnswer answer(HttpPage page, String query) {

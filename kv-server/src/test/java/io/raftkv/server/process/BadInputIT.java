@@ -186,8 +186,8 @@ class BadInputIT {
         var member = member("n1");
         var server = start(alone(member));
         try (var client = new KvClient(KvClientConfig.of(List.of(member.endpoint()))
-                .dialTimeout(ServerProcess.PATIENCE)
-                .requestTimeout(ServerProcess.PATIENCE))) {
+                .dialTimeout(ServerProcess.TIMEOUT)
+                .requestTimeout(ServerProcess.TIMEOUT))) {
             for (int i = 1; i <= 20; i++) {
                 client.put("key-" + i, "value-" + i);
             }
@@ -226,7 +226,7 @@ class BadInputIT {
 
     private ServerProcess start(List<String> flags) {
         var process = processes.start("server", flags);
-        await("the server has started").atMost(ServerProcess.PATIENCE).until(() -> {
+        await("the server has started").atMost(ServerProcess.TIMEOUT).until(() -> {
             assertThat(process.isAlive()).isTrue();
             return process.output().stream().anyMatch(line -> line.contains("server started"));
         });

@@ -62,7 +62,7 @@ class CatchUpIT {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** The maximum number of entries that a member may lag behind the leader to count as up to date. */
     private static final long KEEPS_UP = 200;
@@ -125,7 +125,7 @@ class CatchUpIT {
             wipe(victim);
             var process = bringBack(victim);
             int linesBefore = process.output().size();
-            await("a snapshot arrives").atMost(PATIENCE).until(() -> {
+            await("a snapshot arrives").atMost(TIMEOUT).until(() -> {
                 requireAlive();
                 return process.output().stream()
                         .skip(linesBefore)
@@ -161,13 +161,13 @@ class CatchUpIT {
     /** Puts many values concurrently, with a limit on open requests. */
     private void fill() {
         var value = new byte[(int) (STORE_BYTES / PAIRS)];
-        var room = new Semaphore(PUTS_AT_ONCE);
+        var capacity = new Semaphore(PUTS_AT_ONCE);
         var puts = new ArrayList<CompletableFuture<?>>();
         for (int i = 0; i < PAIRS; i++) {
             random.nextBytes(value); // random bytes cannot be compressed
-            room.acquireUninterruptibly();
+            capacity.acquireUninterruptibly();
             puts.add(put(Put.of(ByteString.copyFromUtf8("filled-" + i), ByteString.copyFrom(value)))
-                    .whenComplete((result, failure) -> room.release()));
+                    .whenComplete((result, failure) -> capacity.release()));
         }
         CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).join();
     }
@@ -181,7 +181,7 @@ class CatchUpIT {
     }
 
     private static void letPass(Duration duration) {
-        await().pollDelay(duration).atMost(duration.plus(PATIENCE)).until(() -> true);
+        await().pollDelay(duration).atMost(duration.plus(TIMEOUT)).until(() -> true);
     }
 
     /** Kills the process and deletes its data, after which the server must not continue as the same member. */
@@ -204,7 +204,7 @@ class CatchUpIT {
 
     private void awaitKeepsUp(TestMember member) {
         await(member.name() + " votes and keeps up")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .ignoreExceptionsInstanceOf(KvException.class)
                 .until(() -> {
@@ -226,7 +226,7 @@ class CatchUpIT {
 
     private TestMember leader() {
         return await("a leader")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .until(() -> running.keySet().stream().filter(this::leads).toList(), leaders -> leaders.size() == 1)
                 .getFirst();

@@ -137,14 +137,14 @@ final class Dependents implements AutoCloseable {
     void check() {
         var client = clients.getFirst();
         int turnsBefore = turns.get();
-        await("another turn of a lock").atMost(ServerProcess.PATIENCE).until(() -> turns.get() > turnsBefore);
+        await("another turn of a lock").atMost(ServerProcess.TIMEOUT).until(() -> turns.get() > turnsBefore);
         for (int i = 0; i < size; i++) {
             int watch = i;
             var pair = client.get("watched/" + i).first();
             assertThat(pair).isNotNull();
             assertThat(pair.version()).isGreaterThanOrEqualTo(rounds);
             await("watch " + i + " has seen version " + pair.version())
-                    .atMost(ServerProcess.PATIENCE)
+                    .atMost(ServerProcess.TIMEOUT)
                     .until(() -> seen.get(watch) >= pair.version());
             assertThat(leases.get(i).isLost()).as("lease " + i + " is lost").isFalse();
             assertThat(client.get("leased/" + i).first())

@@ -226,7 +226,7 @@ class EtcdClientsIT {
     }
 
     private static String next(BlockingQueue<String> queue) throws InterruptedException {
-        return queue.poll(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return queue.poll(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** The events of all keys with a prefix. */

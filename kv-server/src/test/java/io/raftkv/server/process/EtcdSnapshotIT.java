@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftkv.server.backup.TestSnapshots;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.rocksdb.RocksStore;
 import java.io.File;
@@ -53,7 +53,7 @@ class EtcdSnapshotIT {
                 "--advertise-client-urls=http://" + endpoint,
                 "--listen-peer-urls=" + peerUrl);
         try {
-            await().atMost(ServerProcess.PATIENCE)
+            await().atMost(ServerProcess.TIMEOUT)
                     .until(() -> !run("etcdctl", "--endpoints=" + endpoint, "endpoint", "status")
                             .isEmpty());
             assertThat(hash(endpoint)).isEqualTo(store.hash(0).hash());

@@ -33,7 +33,7 @@ public final class FixedPorts implements BeforeEachCallback, AfterEachCallback {
     @Override
     public void beforeEach(ExtensionContext context) {
         await("port " + FIRST + ", which the tests of another build may have")
-                .atMost(ServerProcess.PATIENCE.multipliedBy(2))
+                .atMost(ServerProcess.TIMEOUT.multipliedBy(2))
                 .until(this::own);
     }
 

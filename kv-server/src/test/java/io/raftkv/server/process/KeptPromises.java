@@ -48,7 +48,7 @@ final class KeptPromises {
     private List<Operation> check() {
         cluster.awaitConverged();
         var checked = history.operations();
-        try (var client = new KvClient(KvClientConfig.of(cluster.endpoints()).requestTimeout(ServerProcess.PATIENCE))) {
+        try (var client = new KvClient(KvClientConfig.of(cluster.endpoints()).requestTimeout(ServerProcess.TIMEOUT))) {
             long revision = readEveryKeyOnceMore(client);
             everyMemberHasTheSameStore(cluster, revision);
             everyAcknowledgedWriteIsThere(client, checked);

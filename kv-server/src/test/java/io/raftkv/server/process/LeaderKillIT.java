@@ -80,7 +80,7 @@ class LeaderKillIT {
     private void awaitWrites(RecordingClients clients, long notBefore) {
         long begin = System.nanoTime();
         await(WRITES_BETWEEN + " acknowledged writes")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .until(() -> {
                     clients.requireRunning();
                     return System.nanoTime() - notBefore >= 0
@@ -93,7 +93,7 @@ class LeaderKillIT {
     }
 
     private void awaitEnoughToProveSomething(RecordingClients clients) {
-        await().atMost(ServerProcess.PATIENCE).untilAsserted(() -> {
+        await().atMost(ServerProcess.TIMEOUT).untilAsserted(() -> {
             clients.requireRunning();
             var operations = history.operations();
             assertThat(count(operations, Action.Read.class, Outcome.Saw.class)).isGreaterThan(2 * WRITES_BETWEEN);

@@ -63,7 +63,7 @@ final class LeaseCalls {
                 .build();
         try {
             return calls.apply(LeaseGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                    .withDeadlineAfter(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } finally {
             channel.shutdownNow();
         }

@@ -27,13 +27,13 @@ class MemberNamesIT {
         var cluster = "n1=http://kv_1:" + ports.get(0) + ",n2=http://kv_2:" + ports.get(1);
 
         var first = start("n1", hosts, cluster, "http://kv_1:" + ports.get(0), ports.get(2));
-        await().atMost(ServerProcess.PATIENCE).until(() -> hasPrinted(first, "=http://kv_2:" + ports.get(1) + "]"));
+        await().atMost(ServerProcess.TIMEOUT).until(() -> hasPrinted(first, "=http://kv_2:" + ports.get(1) + "]"));
         Files.writeString(hosts, "127.0.0.1 kv_1 kv_2 localhost\n");
         var second = start("n2", hosts, cluster, "http://kv_2:" + ports.get(1), ports.get(3));
 
-        await().atMost(ServerProcess.PATIENCE)
+        await().atMost(ServerProcess.TIMEOUT)
                 .until(() -> hasPrinted(first, "server started") && hasPrinted(second, "server started"));
-        await().atMost(ServerProcess.PATIENCE)
+        await().atMost(ServerProcess.TIMEOUT)
                 .until(() -> hasPrinted(first, "now LEADER") || hasPrinted(second, "now LEADER"));
     }
 

@@ -63,8 +63,8 @@ class MembershipIT {
     void clientsWriteOnWhileEveryMemberIsReplaced() throws IOException {
         everybody = TestMember.several(6, processes.directory());
         var endpoints = everybody.stream().map(TestMember::endpoint).toList();
-        var founders = everybody.subList(0, 3);
-        founders.forEach(member -> running.put(member, start(member, founders)));
+        var initialMembers = everybody.subList(0, 3);
+        initialMembers.forEach(member -> running.put(member, start(member, initialMembers)));
         try (var client = new KvClient(KvClientConfig.of(endpoints).requestTimeout(REQUEST_TIMEOUT))) {
             admin = client;
             leader();
@@ -128,7 +128,7 @@ class MembershipIT {
     }
 
     private static void awaitWrites(SteadyWriters.Phase phase, int howMany) {
-        await(howMany + " writes").atMost(ServerProcess.PATIENCE).until(() -> phase.writes() >= howMany);
+        await(howMany + " writes").atMost(ServerProcess.TIMEOUT).until(() -> phase.writes() >= howMany);
     }
 
     /** Adds a member and starts it. It becomes a voter without further action. */
@@ -144,7 +144,7 @@ class MembershipIT {
 
     private void awaitVoter(long id) {
         await("member " + Long.toHexString(id) + " votes")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .ignoreExceptionsInstanceOf(KvException.class)
                 .until(() -> {
@@ -201,7 +201,7 @@ class MembershipIT {
 
         running.put(member, start(member, others, "--rebuild-from-peers=" + Long.toHexString(formerId)));
         await("the rebuilt member answers")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .ignoreExceptionsInstanceOf(KvException.class)
                 .until(() -> {
@@ -211,7 +211,7 @@ class MembershipIT {
         long id = idOf(member);
         awaitVoter(id);
         await("the rebuilt member has caught up")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .until(() -> admin.status(member.endpoint()).raftAppliedIndex()
                         >= admin.status(leader().endpoint()).raftIndex() - 1_000);
@@ -238,12 +238,12 @@ class MembershipIT {
         var leader = leader();
         var target = follower();
         admin.moveLeader(leader.endpoint(), idOf(target));
-        await("the leadership has moved").atMost(ServerProcess.PATIENCE).until(() -> leader().equals(target));
+        await("the leadership has moved").atMost(ServerProcess.TIMEOUT).until(() -> leader().equals(target));
     }
 
     private TestMember leader() {
         return await("a leader")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .until(
                         () -> running.keySet().stream()

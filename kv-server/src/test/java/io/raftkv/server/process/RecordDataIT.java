@@ -74,10 +74,10 @@ class RecordDataIT {
     private List<TestMember> everybody = List.of();
 
     @BeforeEach
-    void startFounders() {
+    void startInitialMembers() {
         everybody = IntStream.rangeClosed(1, 5).mapToObj(this::member).toList();
-        var founders = everybody.subList(0, 3);
-        founders.forEach(member -> start(member, founders));
+        var initialMembers = everybody.subList(0, 3);
+        initialMembers.forEach(member -> start(member, initialMembers));
     }
 
     private TestMember member(int number) {
@@ -111,8 +111,8 @@ class RecordDataIT {
     /** The value of the key "session" is the id of the session that has written it. */
     @Test
     void clusterWithAnOpenSession() {
-        var founders = everybody.subList(0, 3);
-        try (var client = client(founders)) {
+        var initialMembers = everybody.subList(0, 3);
+        try (var client = client(initialMembers)) {
             var member = awaitLeader(client).endpoint();
             client.put("before", "kept");
             writeLeases(client, 0x10);
@@ -122,12 +122,12 @@ class RecordDataIT {
                 client.put("many", "versions");
             }
             await("the session in the files of all stores")
-                    .atMost(ServerProcess.PATIENCE)
-                    .until(() -> founders.stream().allMatch(RecordDataIT::hasTable));
+                    .atMost(ServerProcess.TIMEOUT)
+                    .until(() -> initialMembers.stream().allMatch(RecordDataIT::hasTable));
             SessionCalls.put(member, session, 2, "only in the log", "value");
             var contents = contents();
             kill(List.copyOf(running.keySet()));
-            DataArchive.pack(founders, contents, archive("-session"));
+            DataArchive.pack(initialMembers, contents, archive("-session"));
         }
     }
 
@@ -145,7 +145,7 @@ class RecordDataIT {
             }
             client.txnAsync((Txn) nested);
             await("a majority has died of it")
-                    .atMost(ServerProcess.PATIENCE)
+                    .atMost(ServerProcess.TIMEOUT)
                     .until(() -> running.values().stream()
                                     .filter(ServerProcess::isAlive)
                                     .count()
@@ -161,7 +161,7 @@ class RecordDataIT {
 
     private static KvClient client(Collection<TestMember> members) {
         var endpoints = members.stream().map(TestMember::endpoint).toList();
-        return new KvClient(KvClientConfig.of(endpoints).requestTimeout(ServerProcess.PATIENCE));
+        return new KvClient(KvClientConfig.of(endpoints).requestTimeout(ServerProcess.TIMEOUT));
     }
 
     private void start(TestMember member, List<TestMember> others, String... more) {
@@ -223,7 +223,7 @@ class RecordDataIT {
                 .id();
         start(next, members, "--initial-cluster-state=existing");
         await("member " + Long.toHexString(id) + " votes")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .ignoreExceptionsInstanceOf(KvException.class)
                 .until(() -> client.memberList().members().stream()
                         .anyMatch(member -> member.id() == id && member.role() == Member.Role.VOTER));
@@ -283,7 +283,7 @@ class RecordDataIT {
 
     private TestMember awaitLeader(KvClient client) {
         return await("a leader")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .ignoreExceptionsInstanceOf(KvException.class)
                 .until(
                         () -> running.keySet().stream()

@@ -38,7 +38,7 @@ final class RecordingClients implements AutoCloseable {
     void stop() {
         clients.forEach(RecordingClient::stop);
         CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new))
-                .orTimeout(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 

@@ -33,8 +33,8 @@ class RestartIT {
     void everythingAcknowledgedIsThereWhenAllServersWereKilledAtOnce() {
         try (var cluster = TestCluster.start(processes);
                 var client = new KvClient(KvClientConfig.of(cluster.endpoints())
-                        .dialTimeout(ServerProcess.PATIENCE)
-                        .requestTimeout(ServerProcess.PATIENCE))) {
+                        .dialTimeout(ServerProcess.TIMEOUT)
+                        .requestTimeout(ServerProcess.TIMEOUT))) {
             var revisionOf = putAll(client);
             cluster.killAll();
 
@@ -58,8 +58,8 @@ class RestartIT {
     /** A member that has just started must not answer with an earlier state than before. */
     private static void requireEverythingInASerializableRead(Endpoint member) {
         try (var client = new KvClient(KvClientConfig.of(List.of(member))
-                .dialTimeout(ServerProcess.PATIENCE)
-                .requestTimeout(ServerProcess.PATIENCE))) {
+                .dialTimeout(ServerProcess.TIMEOUT)
+                .requestTimeout(ServerProcess.TIMEOUT))) {
             var all = Get.of(KeyRange.prefix("key-")).consistency(Get.Consistency.SERIALIZABLE);
             assertThat(client.get(all).count()).isEqualTo(KEYS);
         }

@@ -47,6 +47,6 @@ class RollingRestartIT {
 
     private static void awaitWrites(SteadyWriters.Phase phase) {
         long target = phase.writes() + WRITES_BETWEEN;
-        await(target + " writes").atMost(ServerProcess.PATIENCE).until(() -> phase.writes() >= target);
+        await(target + " writes").atMost(ServerProcess.TIMEOUT).until(() -> phase.writes() >= target);
     }
 }

@@ -104,7 +104,7 @@ class RollingUpgradeIT {
         withLeases(
                 member,
                 leases -> await("leases are granted")
-                        .atMost(ServerProcess.PATIENCE)
+                        .atMost(ServerProcess.TIMEOUT)
                         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                         .until(() -> leases.leaseGrant(LeaseGrantRequest.newBuilder()
                                                 .setTTL(60)
@@ -145,7 +145,7 @@ class RollingUpgradeIT {
         try (var client = new KvClient(KvClientConfig.of(cluster.endpoints()))) {
             long id = client.status(member.endpoint()).header().memberId();
             await(member.name() + " leads")
-                    .atMost(ServerProcess.PATIENCE)
+                    .atMost(ServerProcess.TIMEOUT)
                     .ignoreExceptionsInstanceOf(KvException.class)
                     .until(() -> {
                         var leader = cluster.awaitLeader();
@@ -161,7 +161,7 @@ class RollingUpgradeIT {
     private void awaitWrites(RecordingClients clients) {
         long target = acknowledged() + WRITES_BETWEEN;
         await(WRITES_BETWEEN + " acknowledged writes")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .until(() -> {
                     clients.requireRunning();
                     return acknowledged() >= target;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class ServerProcess {
 
     /** Long, because a busy machine needs time to start a JVM, and no test measures this time. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** The relevant flags of the script kv-server. */
     private static final List<String> JVM_FLAGS = List.of(
@@ -107,9 +107,9 @@ final class ServerProcess {
     /** Waits until the process has ended. */
     int awaitExit() {
         try {
-            if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(
-                        "the server did not end within " + PATIENCE + "; it printed:\n" + String.join("\n", output()));
+                        "the server did not end within " + TIMEOUT + "; it printed:\n" + String.join("\n", output()));
             }
             return process.exitValue();
         } catch (InterruptedException interrupted) {

@@ -26,7 +26,7 @@ public final class SessionCalls {
         return call(
                 endpoint,
                 channel -> SessionGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .withDeadlineAfter(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .open(OpenSessionRequest.getDefaultInstance())
                         .getId());
     }
@@ -48,7 +48,7 @@ public final class SessionCalls {
                 endpoint,
                 channel -> KVGrpc.newBlockingStub(channel)
                         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(header))
-                        .withDeadlineAfter(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .withDeadlineAfter(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .put(request)
                         .getHeader()
                         .getRevision());

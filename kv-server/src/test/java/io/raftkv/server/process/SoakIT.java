@@ -92,7 +92,7 @@ class SoakIT {
     private void awaitWrites(RecordingClients clients) {
         long before = acknowledged();
         await(WRITES_BETWEEN + " acknowledged writes")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .until(() -> {
                     clients.requireRunning();
                     return acknowledged() - before >= WRITES_BETWEEN;

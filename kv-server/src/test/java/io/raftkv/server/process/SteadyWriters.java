@@ -107,7 +107,7 @@ final class SteadyWriters implements AutoCloseable {
     void stop() {
         stopping = true;
         CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new))
-                .orTimeout(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 

@@ -23,11 +23,11 @@ final class StoreHash {
         try {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
             return await("revision " + revision + " on " + endpoint)
-                    .atMost(ServerProcess.PATIENCE)
+                    .atMost(ServerProcess.TIMEOUT)
                     .ignoreExceptionsMatching(StoreHash::isFutureRevision)
                     .until(
                             () -> MaintenanceGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                                    .withDeadlineAfter(ServerProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                     .hashKV(request),
                             // early versions hash the latest revision that they have instead of refusing
                             hash -> hash.getHashRevision() == revision);

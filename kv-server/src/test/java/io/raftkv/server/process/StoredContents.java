@@ -67,7 +67,7 @@ public record StoredContents(long appliedIndex, List<String> lines) {
                 .max()
                 .orElseThrow();
         await("all members have applied " + target + " log entries")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .until(() -> client.endpoints().stream()
                         .allMatch(endpoint -> client.status(endpoint).raftAppliedIndex() >= target));
         return target;

@@ -114,7 +114,7 @@ final class TestCluster implements AutoCloseable {
     /** Waits until all running members follow the same leader, and returns it. */
     TestMember awaitLeader() {
         return await("a leader that all running members follow")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .until(this::leader, Optional::isPresent)
                 .orElseThrow();
@@ -146,7 +146,7 @@ final class TestCluster implements AutoCloseable {
                 .orElse(0);
         awaitLeader();
         await("all members have applied " + target + " log entries")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .until(() -> {
                     requireAlive();
@@ -159,7 +159,7 @@ final class TestCluster implements AutoCloseable {
     /** Waits until all three members have applied the entire log. Returns only if no client writes. */
     void awaitConverged() {
         await("all members have applied the whole log")
-                .atMost(ServerProcess.PATIENCE)
+                .atMost(ServerProcess.TIMEOUT)
                 .pollInterval(POLL_INTERVAL)
                 .until(() -> {
                     requireAlive();

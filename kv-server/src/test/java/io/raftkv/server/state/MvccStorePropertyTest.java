@@ -15,7 +15,7 @@ import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.TestStore;
 import io.raftkv.server.mvcc.Transfer;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.memory.MemoryStore;
 import io.raftkv.server.store.rocksdb.CrashImage;

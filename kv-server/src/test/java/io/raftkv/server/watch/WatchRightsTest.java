@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.server.auth.Users;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

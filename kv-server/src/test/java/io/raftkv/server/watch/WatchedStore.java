@@ -16,7 +16,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.server.ManualEnvironment;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.ApplyBatch;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;

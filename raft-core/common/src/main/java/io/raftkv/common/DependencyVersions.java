@@ -33,7 +33,7 @@ public final class DependencyVersions {
             "grpc-core", "io.grpc.internal.TimeProvider",
             "grpc-netty", "io.grpc.netty.NegotiationType");
 
-    private static final Optional<String> OBJECTION = objectionTo(found());
+    private static final Optional<String> PROBLEM = problemWith(found());
 
     private DependencyVersions() {}
 
@@ -43,8 +43,8 @@ public final class DependencyVersions {
      * @throws IllegalStateException with the version that cannot work, and those that can
      */
     public static void check() {
-        if (OBJECTION.isPresent()) {
-            throw new IllegalStateException(OBJECTION.get());
+        if (PROBLEM.isPresent()) {
+            throw new IllegalStateException(PROBLEM.get());
         }
     }
 
@@ -80,7 +80,7 @@ public final class DependencyVersions {
     }
 
     /** @param versions by the name of the jar */
-    static Optional<String> objectionTo(Map<String, String> versions) {
+    static Optional<String> problemWith(Map<String, String> versions) {
         String protobuf = versions.getOrDefault("protobuf-java", "");
         if (protobuf.equals("3")
                 || (protobuf.startsWith("4.") && Integer.parseInt(protobuf.substring(2)) < OLDEST_PROTOBUF)) {

@@ -20,7 +20,7 @@ class DependencyVersionsTest {
         "netty-handler, 4.1.128.Final, netty-handler 4.1.128.Final beside netty-common 4.2.18.Final"
     })
     void versionThatCannotWorkIsNamed(String jar, String version, String sentence) {
-        assertThat(DependencyVersions.objectionTo(Map.of("netty-common", "4.2.18.Final", jar, version))
+        assertThat(DependencyVersions.problemWith(Map.of("netty-common", "4.2.18.Final", jar, version))
                         .orElseThrow())
                 .contains(sentence);
     }
@@ -34,7 +34,7 @@ class DependencyVersionsTest {
         "netty-buffer, 4.2.1.Final"
     })
     void laterVersionIsAccepted(String jar, String version) {
-        assertThat(DependencyVersions.objectionTo(Map.of("netty-common", "4.2.18.Final", jar, version)))
+        assertThat(DependencyVersions.problemWith(Map.of("netty-common", "4.2.18.Final", jar, version)))
                 .isEmpty();
     }
 

@@ -50,7 +50,7 @@ final class Frames {
     /** Writes the HTTP/2 connection preface, which a client sends before its first frame. */
     void preface() {
         var preface = Http2CodecUtil.connectionPrefaceBuf();
-        room(preface.readableBytes()).writeBytes(preface);
+        capacity(preface.readableBytes()).writeBytes(preface);
     }
 
     void settings(Http2Settings settings) {
@@ -126,10 +126,10 @@ final class Frames {
 
     private ByteBuf begin(int length, byte type, int flags, int stream) {
         long head = (long) length << 40 | (long) type << 32 | (long) flags << 24 | stream >>> Byte.SIZE;
-        return room(FRAME_HEADER_LENGTH + length).writeLong(head).writeByte(stream);
+        return capacity(FRAME_HEADER_LENGTH + length).writeLong(head).writeByte(stream);
     }
 
-    private ByteBuf room(int bytes) {
+    private ByteBuf capacity(int bytes) {
         if (buffer == null) {
             buffer = context.alloc().ioBuffer(Math.max(bytes, FIRST_CAPACITY));
         } else if (buffer.writableBytes() < bytes) {

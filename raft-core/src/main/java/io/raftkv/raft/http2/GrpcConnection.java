@@ -184,8 +184,8 @@ abstract class GrpcConnection extends ByteToMessageDecoder {
                 before = in.readableBytes();
                 readFrames(in);
             }
-        } catch (Http2Exception mistake) {
-            fail(mistake.error(), String.valueOf(mistake.getMessage()));
+        } catch (Http2Exception bug) {
+            fail(bug.error(), String.valueOf(bug.getMessage()));
         }
         if (isClosed) {
             in.skipBytes(in.readableBytes());
@@ -206,16 +206,16 @@ abstract class GrpcConnection extends ByteToMessageDecoder {
     private void readFrames(ByteBuf in) throws Http2Exception {
         try {
             reader.readFrame(context(), in, incoming);
-        } catch (Http2Exception.StreamException mistake) {
+        } catch (Http2Exception.StreamException bug) {
             // After an error in headers, Netty's reader would take the next frame for a broken continuation of them.
             reader.close();
             reader = new DefaultHttp2FrameReader(headers);
-            answers().reset(mistake.streamId(), mistake.error());
-            var stream = stream(mistake.streamId());
+            answers().reset(bug.streamId(), bug.error());
+            var stream = stream(bug.streamId());
             if (stream != null) {
-                stream.breakOff(Status.INTERNAL.withDescription(mistake.getMessage()));
+                stream.breakOff(Status.INTERNAL.withDescription(bug.getMessage()));
             }
-            onReset(mistake.streamId());
+            onReset(bug.streamId());
         }
         if (unreadAnswers > MAX_UNREAD_ANSWERS) {
             throw connectionError(Http2Error.ENHANCE_YOUR_CALM, "too many frames whose answers are not read");

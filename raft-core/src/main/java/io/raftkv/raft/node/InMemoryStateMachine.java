@@ -212,7 +212,7 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         synchronized (files) {
             var receiver = inbox.receive(manifest);
             try {
-                requireRoomFor(2 * manifest.totalBytes() - receiver.offset()); // installing makes a copy
+                requireSpaceFor(2 * manifest.totalBytes() - receiver.offset()); // installing makes a copy
             } catch (StorageException e) {
                 receiver.close();
                 throw e;
@@ -221,7 +221,7 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         }
     }
 
-    private void requireRoomFor(long bytes) {
+    private void requireSpaceFor(long bytes) {
         try {
             if (disk.usableBytes() < bytes) {
                 throw new StorageException.NoSpace(

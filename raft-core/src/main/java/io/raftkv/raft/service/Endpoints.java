@@ -36,10 +36,10 @@ final class Endpoints {
     private static final int WINDOW_BYTES = 1 << 20;
 
     /** How long an attempt may take. It doubles after each timeout, so that a slow request still gets its answer. */
-    static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
+    static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
     /** A last attempt with less time would turn a clear refusal into an unknown outcome. */
-    private static final Duration LEAST_PATIENCE = Duration.ofMillis(500);
+    private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(500);
 
     /** For this long, attempts share the failure of a connection, so that many requests do not cause as many connections. */
     private static final Duration BETWEEN_CONNECTIONS = Duration.ofMillis(50);
@@ -63,8 +63,8 @@ final class Endpoints {
     private final long clusterId;
     private final PeerChannels connector;
     private final List<String> given;
-    private final long firstPatienceNanos;
-    private final long maxPatienceNanos;
+    private final long firstTimeoutNanos;
+    private final long maxTimeoutNanos;
     private final boolean isPlaintext;
 
     // All fields below are guarded by this object's lock.
@@ -78,12 +78,12 @@ final class Endpoints {
     private List<String> known;
 
     private String current;
-    private long patienceNanos;
+    private long timeoutNanos;
     private long lastTimeout = System.nanoTime();
     private boolean isClosed;
 
     /** @throws IllegalArgumentException if there is no address, or one is invalid */
-    Endpoints(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstPatience) {
+    Endpoints(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstAttemptTimeout) {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("a client needs the address of at least one server");
         }
@@ -91,9 +91,9 @@ final class Endpoints {
         this.clusterId = clusterId;
         this.connector = new PeerChannels(security);
         this.given = each(addresses).toList();
-        this.firstPatienceNanos = firstPatience.toNanos();
-        this.patienceNanos = firstPatienceNanos;
-        this.maxPatienceNanos = timeout.toNanos();
+        this.firstTimeoutNanos = firstAttemptTimeout.toNanos();
+        this.timeoutNanos = firstTimeoutNanos;
+        this.maxTimeoutNanos = timeout.toNanos();
         this.isPlaintext = security instanceof PeerSecurity.Plaintext;
         this.known = given;
         this.current = given.getFirst();
@@ -110,13 +110,13 @@ final class Endpoints {
     /**
      * Makes one attempt. Virtual threads complete the future.
      *
-     * @param minPatience how long the server may need, if that is longer than for most requests
-     * @param timeLeft of the whole request; {@code minPatience} takes precedence
+     * @param minAttemptTimeout how long the server may need, if that is longer than for most requests
+     * @param timeLeft of the whole request; {@code minAttemptTimeout} takes precedence
      */
-    CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minPatience, Duration timeLeft) {
+    CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minAttemptTimeout, Duration timeLeft) {
         String address;
         ManagedChannel channel;
-        long patience;
+        long timeLimit;
         synchronized (this) {
             if (isClosed) {
                 return CompletableFuture.failedFuture(new RaftException.Stopped("the client is closed"));
@@ -130,11 +130,11 @@ final class Endpoints {
             channel = channels.computeIfAbsent(
                     address,
                     same -> connector.openLasting(Addresses.parse(address).getFirst(), WINDOW_BYTES));
-            long least = Math.max(minPatience.toNanos(), LEAST_PATIENCE.toNanos());
-            patience = Math.min(maxPatienceNanos, Math.max(least, Math.min(patienceNanos, timeLeft.toNanos())));
+            long least = Math.max(minAttemptTimeout.toNanos(), MIN_ATTEMPT_TIMEOUT.toNanos());
+            timeLimit = Math.min(maxTimeoutNanos, Math.max(least, Math.min(timeoutNanos, timeLeft.toNanos())));
         }
         var options = CallOptions.DEFAULT
-                .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(timeLimit, TimeUnit.NANOSECONDS)
                 .withMaxInboundMessageSize(Integer.MAX_VALUE)
                 .withExecutor(Thread::startVirtualThread);
         var outcome = new CompletableFuture<ClientResponse>();
@@ -142,18 +142,18 @@ final class Endpoints {
         Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
                 channel.newCall(RaftClientsGrpc.getCallMethod(), options),
                 request.setClusterId(clusterId).build(),
-                new Attempt(address, patience, outcome)));
+                new Attempt(address, timeLimit, outcome)));
         return outcome;
     }
 
     private final class Attempt implements StreamObserver<ClientResponse> {
         private final String address;
-        private final long patience;
+        private final long timeLimit;
         private final CompletableFuture<ClientResponse> outcome;
 
-        Attempt(String address, long patience, CompletableFuture<ClientResponse> outcome) {
+        Attempt(String address, long timeLimit, CompletableFuture<ClientResponse> outcome) {
             this.address = address;
-            this.patience = patience;
+            this.timeLimit = timeLimit;
             this.outcome = outcome;
         }
 
@@ -169,7 +169,7 @@ final class Endpoints {
 
         @Override
         public void onError(Throwable failure) {
-            outcome.completeExceptionally(failed(address, patience, Status.fromThrowable(failure)));
+            outcome.completeExceptionally(failed(address, timeLimit, Status.fromThrowable(failure)));
         }
 
         @Override
@@ -183,8 +183,8 @@ final class Endpoints {
         refusing.clear();
         outages.remove(address);
         // Not at once, or quick requests would keep a slow one from ever getting enough time.
-        if (System.nanoTime() - lastTimeout > maxPatienceNanos) {
-            patienceNanos = firstPatienceNanos;
+        if (System.nanoTime() - lastTimeout > maxTimeoutNanos) {
+            timeoutNanos = firstTimeoutNanos;
         }
         List<String> members = each(response.getAddressesMap().values())
                 .filter(Endpoints::isAddress)
@@ -230,9 +230,9 @@ final class Endpoints {
     }
 
     /** Says whether the attempt may have had an effect, and whether another one can help. */
-    private synchronized RuntimeException failed(String address, long patience, Status status) {
+    private synchronized RuntimeException failed(String address, long timeLimit, Status status) {
         Throwable cause = status.getCause();
-        String reason = address + ": " + explain(status, patience);
+        String reason = address + ": " + explain(status, timeLimit);
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && reason.contains("maximum size")) {
             return new IllegalArgumentException(reason);
         }
@@ -247,7 +247,7 @@ final class Endpoints {
             }
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            patienceNanos = Math.max(patienceNanos, 2 * patience);
+            timeoutNanos = Math.max(timeoutNanos, 2 * timeLimit);
             lastTimeout = System.nanoTime();
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
@@ -263,9 +263,9 @@ final class Endpoints {
         return new RaftException.NoLeader("no server can be reached; check the addresses. The last one was " + reason);
     }
 
-    private String explain(Status status, long patience) {
+    private String explain(Status status, long timeLimit) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "timed out after " + TimeUnit.NANOSECONDS.toMillis(patience)
+            return "timed out after " + TimeUnit.NANOSECONDS.toMillis(timeLimit)
                     + " ms; check that a majority of the servers runs";
         }
         Throwable cause = status.getCause();

@@ -58,16 +58,16 @@ public final class RaftClient implements AutoCloseable {
      * @throws IllegalArgumentException if an address is invalid, or a file of {@code security} cannot be used
      */
     public RaftClient(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {
-        this(clusterId, addresses, security, timeout, Endpoints.FIRST_PATIENCE);
+        this(clusterId, addresses, security, timeout, Endpoints.FIRST_ATTEMPT_TIMEOUT);
     }
 
     /** The same with another limit for the first attempt, for tests that count attempts. */
     RaftClient(
-            long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstPatience) {
+            long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstAttemptTimeout) {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout is " + timeout + ", but must be positive");
         }
-        this.endpoints = new Endpoints(clusterId, addresses, security, timeout, firstPatience);
+        this.endpoints = new Endpoints(clusterId, addresses, security, timeout, firstAttemptTimeout);
         this.timeout = timeout;
         this.session = Session.withTimedAttempts(this::proposeOnce, timeout, Session.Clock.SYSTEM);
     }

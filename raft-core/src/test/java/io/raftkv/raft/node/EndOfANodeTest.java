@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the owner of a real node sees when that blocks, fails or is closed. */
 class EndOfANodeTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final Semaphore gate = new Semaphore(0);
@@ -53,19 +53,19 @@ class EndOfANodeTest {
 
     @Test
     void closeFailsWaitingReadsBeforeItWaitsForTheStateMachine() {
-        start(PATIENCE);
+        start(TIMEOUT);
         var unused = node.propose(ByteBuffer.allocate(0));
         await().until(gate::hasQueuedThreads);
         var query = node.query(() -> 1);
 
         Thread.startVirtualThread(node::close);
 
-        assertThat(query).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.Stopped.class);
+        assertThat(query).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(RaftException.Stopped.class);
     }
 
     @Test
     void secondNodeOnARegistryLeavesTheGaugesOfTheFirst() {
-        start(PATIENCE);
+        start(TIMEOUT);
 
         var second = new RaftMetrics(registry);
         second.observe(node::status);
@@ -76,7 +76,7 @@ class EndOfANodeTest {
 
     @Test
     void requestThatWaitsWhenTheNodeFailsIsToldWhy() {
-        start(PATIENCE);
+        start(TIMEOUT);
         var unused = node.propose(ByteBuffer.allocate(1));
         await().until(gate::hasQueuedThreads);
         var query = node.query(() -> 1);
@@ -90,7 +90,7 @@ class EndOfANodeTest {
 
     @Test
     void closedNodeDoesNotLeadAndLeavesTheGaugesToItsSuccessor() {
-        start(PATIENCE);
+        start(TIMEOUT);
         await().until(() -> node.status().role() == RoleName.LEADER);
 
         node.close();
@@ -100,7 +100,7 @@ class EndOfANodeTest {
         assertThat(registry.getMeters())
                 .extracting(meter -> meter.getId().getName())
                 .doesNotContain("raft.term", "raft.queue.size", "raft.proposals.pending");
-        start(PATIENCE);
+        start(TIMEOUT);
         await().until(() -> registry.get("raft.is.leader").gauge().value() == 1);
     }
 

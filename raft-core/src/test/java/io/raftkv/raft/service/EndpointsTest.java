@@ -23,7 +23,7 @@ class EndpointsTest {
                     List.of("127.0.0.1:" + silent.getLocalPort()),
                     new PeerSecurity.Plaintext(),
                     Duration.ofMinutes(1),
-                    Endpoints.FIRST_PATIENCE);
+                    Endpoints.FIRST_ATTEMPT_TIMEOUT);
             try {
                 var attempt = endpoints.call(ClientRequest.newBuilder(), Duration.ZERO, Duration.ofMillis(millisLeft));
 

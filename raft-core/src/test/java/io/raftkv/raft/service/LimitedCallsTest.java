@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LimitedCallsTest {
     private static final long CLUSTER = 7;
     private static final int MIB = 1 << 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final String chosenHttp2 = System.getProperty(Http2.PROPERTY, "lean");
     private final AtomicInteger executed = new AtomicInteger();
@@ -192,11 +192,11 @@ class LimitedCallsTest {
         var address = "127.0.0.1:" + port;
         opened.add(RaftServer.builder(CLUSTER, 1, address, directory.resolve("data"))
                 .security(security)
-                .configureNode(node -> node.withRequests(node.maxPendingRequests(), PATIENCE))
+                .configureNode(node -> node.withRequests(node.maxPendingRequests(), TIMEOUT))
                 .serveClients()
                 .bootstrap(address)
                 .start(new Counted()));
-        var client = new RaftClient(CLUSTER, List.of(address), security, PATIENCE, PATIENCE);
+        var client = new RaftClient(CLUSTER, List.of(address), security, TIMEOUT, TIMEOUT);
         opened.add(client);
         var unused = client.members().join();
         return client;

@@ -40,7 +40,7 @@ class SessionTest {
     private final Simulation simulation = new Simulation(1);
     private final Sum sum = new Sum();
     private final ClientSessions cluster = new ClientSessions(sum);
-    private Supplier<Fate> fates = () -> Fate.ANSWERED;
+    private Supplier<Fate> possibleFaults = () -> Fate.ANSWERED;
 
     private final Session.Clock clock = new Session.Clock() {
         private final RandomGenerator random = simulation.random("session");
@@ -66,9 +66,9 @@ class SessionTest {
     @Test
     void callerMayReuseTheBufferOfACommandAtOnce() {
         var buffer = bytes(1);
-        fates = () -> Fate.REFUSED;
+        possibleFaults = () -> Fate.REFUSED;
         var result = session.propose(buffer);
-        fates = () -> Fate.ANSWERED;
+        possibleFaults = () -> Fate.ANSWERED;
         buffer.putLong(0, 100);
         simulation.runUntil(result::isDone, TIMEOUT);
 
@@ -78,7 +78,7 @@ class SessionTest {
     @Test
     void concurrentCommandsCountOnceWhateverIsLost() {
         var random = new SplittableRandom(1);
-        fates = () -> List.of(Fate.ANSWERED, Fate.REFUSED, Fate.ANSWER_LOST).get(random.nextInt(3));
+        possibleFaults = () -> List.of(Fate.ANSWERED, Fate.REFUSED, Fate.ANSWER_LOST).get(random.nextInt(3));
         var sums = Stream.generate(() -> session.propose(bytes(1))).limit(500).toList();
         simulation.runFor(TIMEOUT);
 
@@ -186,7 +186,7 @@ class SessionTest {
     /** The last fate lasts. */
     private void script(Fate... script) {
         var left = new ArrayDeque<>(List.of(script));
-        fates = () -> left.size() > 1 ? left.remove() : left.element();
+        possibleFaults = () -> left.size() > 1 ? left.remove() : left.element();
     }
 
     private CompletableFuture<ByteBuffer> propose() {
@@ -196,16 +196,16 @@ class SessionTest {
     }
 
     private CompletableFuture<ByteBuffer> attempt(ByteBuffer request) {
-        Fate fate = fates.get();
-        if (fate == Fate.REFUSED || fate == Fate.STOPPED) {
+        Fate callFaults = possibleFaults.get();
+        if (callFaults == Fate.REFUSED || callFaults == Fate.STOPPED) {
             return CompletableFuture.failedFuture(
-                    fate == Fate.REFUSED ? new RaftException.NoLeader("none") : new RaftException.Stopped("stopped"));
+                    callFaults == Fate.REFUSED ? new RaftException.NoLeader("none") : new RaftException.Stopped("stopped"));
         }
         ByteBuffer reply = cluster.apply(request);
-        if (fate == Fate.ANSWER_AND_SESSIONS_LOST) {
+        if (callFaults == Fate.ANSWER_AND_SESSIONS_LOST) {
             endAllSessions();
         }
-        return fate == Fate.ANSWERED
+        return callFaults == Fate.ANSWERED
                 ? CompletableFuture.completedFuture(reply)
                 : CompletableFuture.failedFuture(new RaftException.OutcomeUnknown("lost"));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What becomes of proposals whose leader is replaced before it has answered them. */
 @ExtendWith(SilentNodes.class)
 class ProposalsAcrossTermsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration DELAY = Duration.ofNanos(300_000);
 
     private final Map<Long, Journal> journals = new HashMap<>();
@@ -62,10 +62,10 @@ class ProposalsAcrossTermsTest {
         cluster.network().hold(parcel -> parcel.from() == follower(0) && parcel.to() == leader);
         propose(follower(0));
         var unused = cluster.node(leader).transferLeadership(follower(1));
-        simulation.runUntil(answers.getFirst()::isDone, PATIENCE);
+        simulation.runUntil(answers.getFirst()::isDone, TIMEOUT);
 
         var back = cluster.node(follower(1)).transferLeadership(leader);
-        simulation.runUntil(back::isDone, PATIENCE);
+        simulation.runUntil(back::isDone, TIMEOUT);
         cluster.network().release();
 
         assertThat(back).isCompletedWithValue(leader);
@@ -81,12 +81,12 @@ class ProposalsAcrossTermsTest {
         cluster.network().cut(List.of(new Link(leader, behind)));
         propose(behind);
         proposeFor(100, List.of(leader));
-        simulation.runUntil(answers.getLast()::isDone, PATIENCE);
+        simulation.runUntil(answers.getLast()::isDone, TIMEOUT);
         assertThat(journals.get(leader).commandIds()).contains(0L);
         assertThat(answers.getFirst()).isNotDone();
 
         var unused = cluster.node(leader).transferLeadership(follower(1));
-        simulation.runFor(PATIENCE);
+        simulation.runFor(TIMEOUT);
 
         assertThat(journals.get(behind).commandIds()).containsOnlyOnce(0L);
         assertThat(answers.getFirst().exceptionNow())
@@ -104,7 +104,7 @@ class ProposalsAcrossTermsTest {
                 config -> config.withPersistEvery(new RaftNodeConfig.PersistEvery(entriesPerSnapshot, 1 << 20)));
         // Links keep their order, as connections do. A leader drops a proposal that a later one has overtaken.
         cluster.network().setConditions(LinkConditions.GOOD.withDelays(DELAY, DELAY));
-        simulation.runUntil(() -> cluster.leaders().size() == 1, PATIENCE);
+        simulation.runUntil(() -> cluster.leaders().size() == 1, TIMEOUT);
         simulation.runFor(Duration.ofSeconds(1));
         leader = cluster.leaders().getFirst();
     }
@@ -126,7 +126,7 @@ class ProposalsAcrossTermsTest {
     }
 
     private void assertThatEachProposalSucceedsOnceAt(long server) {
-        simulation.runFor(PATIENCE);
+        simulation.runFor(TIMEOUT);
         assertThat(answers.stream().filter(answer -> answer.state() != Future.State.SUCCESS))
                 .isEmpty();
         assertThat(journals.get(server).commandIds().stream().sorted())

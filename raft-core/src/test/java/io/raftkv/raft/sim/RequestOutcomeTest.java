@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a node does with a request, and what it tells its caller. */
 @ExtendWith(SilentNodes.class)
 class RequestOutcomeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Simulation simulation = new Simulation(1);
     private final SimulatedCluster<Long> cluster =
@@ -26,7 +26,7 @@ class RequestOutcomeTest {
 
     @BeforeEach
     void elect() {
-        simulation.runUntil(() -> cluster.leaders().size() == 1, PATIENCE);
+        simulation.runUntil(() -> cluster.leaders().size() == 1, TIMEOUT);
         simulation.runFor(Duration.ofSeconds(1));
         leader = cluster.leaders().getFirst();
     }
@@ -41,7 +41,7 @@ class RequestOutcomeTest {
         assertThat(LongStream.rangeClosed(1, 3)).allSatisfy(server -> {
             var node = cluster.node(server);
             var log = node.readLog(node.status().commitIndex(), 1);
-            simulation.runUntil(log::isDone, PATIENCE);
+            simulation.runUntil(log::isDone, TIMEOUT);
             assertThat(log.join().getFirst().payload().getLong()).isEqualTo(5);
         });
         assertThat(buffer.position()).isZero();
@@ -56,10 +56,10 @@ class RequestOutcomeTest {
         cluster.disk(successor % 3 + 1).slowDown(Duration.ofMillis(50));
         long lastIndex = node.status().lastLogIndex();
         var answer = node.propose(ByteBuffer.allocate(Long.BYTES));
-        simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, PATIENCE);
+        simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, TIMEOUT);
 
         var transfer = node.transferLeadership(successor);
-        simulation.runUntil(() -> answer.isDone() && transfer.isDone(), PATIENCE);
+        simulation.runUntil(() -> answer.isDone() && transfer.isDone(), TIMEOUT);
 
         assertThat(transfer).isCompletedWithValue(successor);
         assertThat(answer).isCompleted();
@@ -73,7 +73,7 @@ class RequestOutcomeTest {
         simulation.runFor(Duration.ofMillis(500));
 
         var transfer = node.transferLeadership(0);
-        simulation.runUntil(() -> answer.isDone() && transfer.isDone(), PATIENCE);
+        simulation.runUntil(() -> answer.isDone() && transfer.isDone(), TIMEOUT);
 
         assertThat(answer.exceptionNow()).hasMessageContaining("the leader was lost");
     }
@@ -86,9 +86,9 @@ class RequestOutcomeTest {
         cluster.disk(leader).slowDown(Duration.ofMillis(50));
         long lastIndex = node.status().lastLogIndex();
         var answer = node.propose(ByteBuffer.allocate(Long.BYTES));
-        simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, PATIENCE);
+        simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, TIMEOUT);
         var unused = node.transferLeadership(successor);
-        simulation.runUntil(() -> node.status().leader() == 0, PATIENCE);
+        simulation.runUntil(() -> node.status().leader() == 0, TIMEOUT);
         cluster.kill(successor);
         assertThat(answer).isNotDone();
 
@@ -103,7 +103,7 @@ class RequestOutcomeTest {
     void followerLearnsThatItsRemovalOfTheLeaderHasSucceeded(int offset) {
         var follower = cluster.node((leader + offset) % 3 + 1);
         var change = follower.changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
-        simulation.runUntil(change::isDone, PATIENCE);
+        simulation.runUntil(change::isDone, TIMEOUT);
 
         assertThat(change.join().voters()).hasSize(2).doesNotContain(leader);
     }
@@ -114,11 +114,11 @@ class RequestOutcomeTest {
         long asked = isLeader ? leader : leader % 3 + 1;
         var node = cluster.node(asked);
         var change = node.changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
-        simulation.runUntil(() -> !node.raft().configuration().contains(leader), PATIENCE);
+        simulation.runUntil(() -> !node.raft().configuration().contains(leader), TIMEOUT);
         LongStream.rangeClosed(1, 3)
                 .filter(other -> other != asked)
                 .forEach(other -> cluster.network().cut(List.of(new Link(asked, other), new Link(other, asked))));
-        simulation.runUntil(change::isDone, PATIENCE);
+        simulation.runUntil(change::isDone, TIMEOUT);
 
         assertThat(change.exceptionNow()).hasMessageContaining("the leader was lost");
     }
@@ -128,7 +128,7 @@ class RequestOutcomeTest {
         var follower = cluster.node(leader % 3 + 1);
         var change = follower.changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
         cluster.kill(leader);
-        simulation.runUntil(change::isDone, PATIENCE);
+        simulation.runUntil(change::isDone, TIMEOUT);
 
         assertThat(change.exceptionNow())
                 .isInstanceOf(RaftException.OutcomeUnknown.class)

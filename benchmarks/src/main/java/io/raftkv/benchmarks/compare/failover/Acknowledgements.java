@@ -49,11 +49,11 @@ final class Acknowledgements {
      * Waits for the first acknowledgement of a write that started after the leader had died.
      *
      * @return the time of the acknowledgement
-     * @throws TimeoutException if there is none within {@code patience}
+     * @throws TimeoutException if there is none within {@code timeout}
      */
-    long awaitFirst(Duration patience) throws InterruptedException, TimeoutException {
+    long awaitFirst(Duration timeout) throws InterruptedException, TimeoutException {
         try {
-            return firstAfterKill.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return firstAfterKill.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }

@@ -39,7 +39,7 @@ public final class FailoverCommand implements Callable<Integer> {
     /** The time for measuring the rate before a kill, and for observing the new leader. */
     private static final Duration STEADY = Duration.ofSeconds(3);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Option(names = "--runs", description = "number of kills (default: ${DEFAULT-VALUE})")
     private int runs = 10;
@@ -104,7 +104,7 @@ public final class FailoverCommand implements Callable<Integer> {
         ReadBack readBack;
         var flags = List.of("--election-timeout=" + electionTimeoutMillis);
         try (var servers = ComparedServers.start(target, SERVERS, flags);
-                var reader = new KvClient(clientOf(servers).requestTimeout(PATIENCE));
+                var reader = new KvClient(clientOf(servers).requestTimeout(TIMEOUT));
                 var asker = new KvClient(clientOf(servers));
                 var load = new UniquePuts(servers.endpoints(), clients)) {
             var members = new Members(asker);
@@ -142,7 +142,7 @@ public final class FailoverCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         var acknowledgements = load.spreadAndWatch();
         TimeUnit.NANOSECONDS.sleep(STEADY.toNanos());
-        int leader = members.awaitAllCaughtUp(PATIENCE);
+        int leader = members.awaitAllCaughtUp(TIMEOUT);
 
         long killedAt = System.nanoTime();
         servers.kill(leader);
@@ -153,16 +153,16 @@ public final class FailoverCommand implements Callable<Integer> {
         double before = acknowledgements.perSecondUntil(killedAt);
         double half = acknowledgements.millisUntilHalf(killedAt, before);
         servers.start(leader);
-        members.awaitAllCaughtUp(PATIENCE);
+        members.awaitAllCaughtUp(TIMEOUT);
         return new Failover(run, "n" + leader, before, (firstAt - killedAt) / 1e6, half);
     }
 
     private static long awaitFirst(Acknowledgements acknowledgements) throws IOException, InterruptedException {
         try {
-            return acknowledgements.awaitFirst(PATIENCE);
+            return acknowledgements.awaitFirst(TIMEOUT);
         } catch (TimeoutException e) {
             throw new IOException(
-                    "no write was acknowledged within " + PATIENCE.toSeconds() + " s after the leader was killed", e);
+                    "no write was acknowledged within " + TIMEOUT.toSeconds() + " s after the leader was killed", e);
         }
     }
 

@@ -26,12 +26,12 @@ final class Members {
      * of them knew when this was first true.
      *
      * @return the number of the leader, from 0
-     * @throws IOException if that takes longer than {@code patience}
+     * @throws IOException if that takes longer than {@code timeout}
      */
-    int awaitAllCaughtUp(Duration patience) throws IOException, InterruptedException {
+    int awaitAllCaughtUp(Duration timeout) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         long wanted = Long.MAX_VALUE;
-        while (System.nanoTime() - begin < patience.toNanos()) {
+        while (System.nanoTime() - begin < timeout.toNanos()) {
             var statuses = statuses();
             int leader = agreedLeader(statuses);
             if (leader >= 0) {
@@ -49,7 +49,7 @@ final class Members {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
         throw new IOException(
-                "after " + patience.toSeconds() + " s there is still a server that does not answer, knows no"
+                "after " + timeout.toSeconds() + " s there is still a server that does not answer, knows no"
                         + " leader or has not caught up: " + statuses());
     }
 

@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  * parsed, so that the load generator leaves the processors to the servers.
  */
 public final class CountedWatches implements AutoCloseable {
-    private static final int MOST_STREAMS = 99;
+    private static final int MAX_STREAMS = 99;
 
     private static final MethodDescriptor<WatchRequest, Integer> WATCH = WatchGrpc.getWatchMethod().toBuilder(
                     WatchGrpc.getWatchMethod().getRequestMarshaller(), new Discarded())
@@ -53,7 +53,7 @@ public final class CountedWatches implements AutoCloseable {
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key).setRangeEnd(end))
                 .build();
         var streams = new ArrayList<ClientCall<WatchRequest, Integer>>();
-        for (int i = 0; i < Math.min(size, MOST_STREAMS); i++) {
+        for (int i = 0; i < Math.min(size, MAX_STREAMS); i++) {
             streams.add(open(channels.get(i % channels.size())));
         }
         for (int i = 0; i < size; i++) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RaftKvContenderTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @Test
     void threeMembersAnswerBothKindsOfLoad(@TempDir Path directory) throws Exception {
@@ -24,7 +24,7 @@ class RaftKvContenderTest {
             }
             try (var load = new LoadLoop(members.getFirst())) {
                 // On a busy machine, the leader can change, and a run can be over before its last proposal.
-                Awaitility.await().pollDelay(Duration.ZERO).atMost(PATIENCE).untilAsserted(() -> {
+                Awaitility.await().pollDelay(Duration.ZERO).atMost(TIMEOUT).untilAsserted(() -> {
                     haveTheFirstLead(members);
                     var closed = load.closed(16, 256, Duration.ofMillis(300));
                     assertThat(closed.operations()).isPositive();
@@ -40,7 +40,7 @@ class RaftKvContenderTest {
     }
 
     private static void haveTheFirstLead(List<Contender> members) {
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             members.forEach(member -> member.handLeadershipTo(0));
             return members.getFirst().leads();
         });

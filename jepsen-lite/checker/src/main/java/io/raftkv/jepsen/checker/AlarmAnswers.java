@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the alarms which clients raise refuse what they must, for as long as they are active, and that they are
- * listed. Other alarms, such as those of a nemesis or of a quota, excuse a refusal.
+ * listed. Other alarms, such as those of a nemesis or of a quota, justify a refusal.
  */
 final class AlarmAnswers {
     private static final String NOSPACE = "NOSPACE";
@@ -119,7 +119,7 @@ final class AlarmAnswers {
 
     private @Nullable Contradiction ofRefusal(EtcdCall call, String kind) {
         boolean isOfSpace = kind.equals(NOSPACE);
-        // A session repeats its first answer. Hashes and compactions need room on the disk.
+        // A session repeats its first answer. Hashes and compactions need free space on the disk.
         if (call.isInSession() || call.is("HashKV") || call.is("Compact") || (isOfSpace && diskFullAt < call.end())) {
             return null;
         }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  */
 public final class AppendChecker implements Checker {
 
-    private static final int MOST_OF_A_NAME = 3;
+    private static final int MAX_OF_A_NAME = 3;
 
     private final ConsistencyModel model;
     private final boolean isOfRegisters;
@@ -97,12 +97,12 @@ public final class AppendChecker implements Checker {
                                 .toList()));
     }
 
-    /** The first few anomalies of each name; one mistake can cause thousands. */
+    /** The first few anomalies of each name; one bug can cause thousands. */
     private static String text(List<Anomaly> anomalies) {
         var counts = new HashMap<String, Integer>();
         var shown = new ArrayList<String>();
         for (Anomaly anomaly : anomalies) {
-            if (counts.merge(anomaly.name(), 1, Integer::sum) <= MOST_OF_A_NAME) {
+            if (counts.merge(anomaly.name(), 1, Integer::sum) <= MAX_OF_A_NAME) {
                 shown.add(anomaly.text());
             }
         }

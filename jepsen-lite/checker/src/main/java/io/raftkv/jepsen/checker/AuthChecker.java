@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that users and roles are linearizable, that a request is refused if and only if its client lacks the rights at
+ * Checks that users and roles are linearizable, that a request is refused if and only if its client lacks the permissions at
  * some time during the request, and that a refused request has no effect.
  *
  * <p>Functions are the methods of etcd's API. An argument has the {@code request}, and may have the {@code user} with the
  * number of the {@code login} whose token was sent, the keys that are {@code leased} by the request's lease, and {@code
  * caughtUp} if the server has answered a linearizable request first. An answer has {@code refused} with the reason, or the
  * response of the Auth service. It may list the values that were {@code seen}, and the leased keys that are {@code left}.
- * Everybody may ask for {@code AuthStatus}, unless its refusal is marked as {@code excused}.
+ * Everybody may ask for {@code AuthStatus}, unless its refusal is marked as {@code asUnknown}.
  */
 public final class AuthChecker implements Checker {
 
@@ -120,7 +120,7 @@ public final class AuthChecker implements Checker {
         return violation != null ? violation : new Judge(accounts, firstFault).all(requests);
     }
 
-    /** Judges the rights of requests, in the order of their invocations. */
+    /** Judges the permissions of requests, in the order of their invocations. */
     private static final class Judge {
 
         private final PossibleAccounts accounts;

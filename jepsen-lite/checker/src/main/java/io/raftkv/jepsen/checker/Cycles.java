@@ -20,7 +20,7 @@ import java.util.TreeMap;
 final class Cycles {
 
     /** After visiting so many transactions, a search for one kind of cycle is content with what it has. */
-    private static final long MOST_VISITS = 1_000_000;
+    private static final long MAX_VISITS = 1_000_000;
 
     private final DependencyGraph graph;
     private final ConsistencyModel model;
@@ -66,7 +66,7 @@ final class Cycles {
             cycle.addAll(searched.shortestWay(first.to(), first.from(), all, components));
             cycle.replaceAll(graph::original);
             shortest.merge(name(cycle), cycle, (one, other) -> one.size() <= other.size() ? one : other);
-            if (searched.visits() - visitsBefore > MOST_VISITS) {
+            if (searched.visits() - visitsBefore > MAX_VISITS) {
                 return;
             }
         }

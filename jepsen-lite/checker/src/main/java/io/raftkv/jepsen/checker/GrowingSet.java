@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The reads in the order of their sizes, each after the additions that it shows, are then the order asked for.
  */
 final class GrowingSet {
-    private static final int MOST_TOLD = 10;
+    private static final int MAX_TOLD = 10;
 
     /**
      * A read that was answered.
@@ -196,7 +196,7 @@ final class GrowingSet {
         shown.add(read.operation);
         for (List<Object> elements : List.of(lost, unexpected)) {
             elements.stream()
-                    .limit(MOST_TOLD)
+                    .limit(MAX_TOLD)
                     .map(additions::get)
                     .filter(Objects::nonNull)
                     .forEach(shown::add);
@@ -205,7 +205,7 @@ final class GrowingSet {
     }
 
     private static String told(List<Object> elements) {
-        List<Object> first = elements.subList(0, Math.min(MOST_TOLD, elements.size()));
-        return elements.size() + (elements.isEmpty() ? "" : ": " + first + (elements.size() > MOST_TOLD ? " ..." : ""));
+        List<Object> first = elements.subList(0, Math.min(MAX_TOLD, elements.size()));
+        return elements.size() + (elements.isEmpty() ? "" : ": " + first + (elements.size() > MAX_TOLD ? " ..." : ""));
     }
 }

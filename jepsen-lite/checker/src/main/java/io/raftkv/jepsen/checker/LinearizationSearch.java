@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinearizationSearch<S> {
     private static final int STEPS_BETWEEN_LOOKS_AT_THE_CLOCK = 1024;
-    private static final int MOST_RELAXED_STEPS = 50_000;
-    private static final int MOST_STATES_TOLD = 16;
+    private static final int MAX_RELAXED_STEPS = 50_000;
+    private static final int MAX_STATES_TOLD = 16;
     private static final String GAVE_UP = "unknown operations must be counted";
 
     /** Whether the search counts unknown operations. */
@@ -138,7 +138,7 @@ final class LinearizationSearch<S> {
      */
     private boolean mustGiveUp(int depth, int steps) {
         int operations = partition.completed.size() + partition.unknown.size();
-        return depth > operations || steps > MOST_RELAXED_STEPS + 16L * operations || taken > budget.maxBytes() / 8;
+        return depth > operations || steps > MAX_RELAXED_STEPS + 16L * operations || taken > budget.maxBytes() / 8;
     }
 
     /**
@@ -285,7 +285,7 @@ final class LinearizationSearch<S> {
             furthest = place;
             furthestStates.clear();
         }
-        if (place == furthest && furthestStates.size() < MOST_STATES_TOLD) {
+        if (place == furthest && furthestStates.size() < MAX_STATES_TOLD) {
             furthestStates.add(state);
         }
     }

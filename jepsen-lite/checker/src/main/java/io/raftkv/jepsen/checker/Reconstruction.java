@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reconstruction {
 
-    private static final int MOST_POSSIBLE = 20_000;
+    private static final int MAX_POSSIBLE = 20_000;
 
     /** With more possible stores, the last revisions are not rebuilt if no answer shows their keys. */
-    private static final int MOST_UNSEEN = 20;
+    private static final int MAX_UNSEEN = 20;
 
     /** How many requests are tried in all, which takes a few seconds. */
-    private static final long MOST_ATTEMPTS = 500_000;
+    private static final long MAX_ATTEMPTS = 500_000;
 
     /** How many revisions away a write is sought that was applied twice. This affects only the words of a violation. */
     private static final int NEAR = 500;
@@ -122,12 +122,12 @@ final class Reconstruction {
                 return attempts.contradiction(possible.getFirst());
             }
             possible = List.copyOf(attempts.possible.values());
-            if (possible.size() > MOST_UNSEEN
+            if (possible.size() > MAX_UNSEEN
                     && revision >= lastWithKeys
                     && possible.stream().anyMatch(unnumbered::allFit)) {
                 break;
             }
-            if (possible.size() > MOST_POSSIBLE || tried > MOST_ATTEMPTS) {
+            if (possible.size() > MAX_POSSIBLE || tried > MAX_ATTEMPTS) {
                 gaveUp = possible.size() + " stores are possible at revision " + revision
                         + ", because many writes had no answer and nobody read what they did";
                 return null;

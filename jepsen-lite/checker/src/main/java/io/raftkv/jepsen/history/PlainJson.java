@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlainJson {
 
     /** A whole number that is written with more digits, such as 1e99, stays a fraction. */
-    private static final int MOST_DIGITS = 40;
+    private static final int MAX_DIGITS = 40;
 
     private PlainJson() {}
 
@@ -95,7 +95,7 @@ public final class PlainJson {
     private static Object number(String text) throws MalformedEventException {
         try {
             BigDecimal number = new BigDecimal(text).stripTrailingZeros();
-            if (number.scale() > 0 || number.precision() - (long) number.scale() > MOST_DIGITS) {
+            if (number.scale() > 0 || number.precision() - (long) number.scale() > MAX_DIGITS) {
                 return number;
             }
             BigInteger whole = number.toBigIntegerExact();

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rights that a request of etcd's API needs while authentication is enabled. */
+/** The permissions that a request of etcd's API needs while authentication is enabled. */
 public final class Needs {
 
     private static final String NUL = "\0";
@@ -56,7 +56,7 @@ public final class Needs {
     private final List<String> leased;
     private final List<Right> certain = new ArrayList<>();
 
-    /** Rights that a server may ask for in addition. */
+    /** Permissions that a server may ask for in addition. */
     private final List<Right> possible = new ArrayList<>();
 
     /**
@@ -87,7 +87,7 @@ public final class Needs {
         return isAllowed(accounts, user, certain.stream());
     }
 
-    private boolean isAllowed(Accounts accounts, String user, Stream<Right> rights) {
+    private boolean isAllowed(Accounts accounts, String user, Stream<Right> permissions) {
         if (accounts.rolesOf(user).contains(Accounts.ROOT)) {
             return true;
         }
@@ -96,7 +96,7 @@ public final class Needs {
                     || (function.equals("RoleGet") && accounts.rolesOf(user).contains(request.text("role")));
         }
         List<Grant> grants = accounts.grantsOf(user);
-        return rights.allMatch(right -> right.isIn(grants));
+        return permissions.allMatch(right -> right.isIn(grants));
     }
 
     private void add(String kind, EtcdMessage message) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Client {
 
     /** How long a client waits for an answer. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** As in Jepsen, a client continues under another number after an unknown outcome. */
     static final int NEXT_PROCESS = 100;
@@ -104,8 +104,8 @@ public final class Client {
                 });
             });
         });
-        if (!scene.await(reply::isDone, PATIENCE)) {
-            scene.happened(name, "stops waiting: no answer after " + PATIENCE.toSeconds() + " s");
+        if (!scene.await(reply::isDone, TIMEOUT)) {
+            scene.happened(name, "stops waiting: no answer after " + TIMEOUT.toSeconds() + " s");
             reply.cancel(false); // ignores an answer that arrives later
         }
         var latency = Duration.ofNanos(scene.simulation().now() - begin);

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record Excerpt(String file, int firstLine, List<String> lines) {
 
-    /** Marks the wrong line of a planted mistake. Readers do not see it. */
+    /** Marks the wrong line of an injected bug. Readers do not see it. */
     private static final String MARK = " // the mistake";
 
     /** The whole source of a class in this package or below it. */
@@ -32,15 +32,15 @@ public record Excerpt(String file, int firstLine, List<String> lines) {
         }
     }
 
-    /** The method around the line with a planted mistake, without its Javadoc. */
-    static Excerpt aroundMistake(Class<?> type) {
+    /** The method around the line with an injected bug, without its Javadoc. */
+    static Excerpt aroundBug(Class<?> type) {
         List<String> all = of(type).lines();
-        int mistake = markedLine(all);
-        int begin = mistake;
+        int bug = markedLine(all);
+        int begin = bug;
         while (!all.get(begin).matches("    [^ }@*/].*")) {
             begin--;
         }
-        int end = mistake;
+        int end = bug;
         while (!all.get(end).equals("    }")) {
             end++;
         }
@@ -50,8 +50,8 @@ public record Excerpt(String file, int firstLine, List<String> lines) {
         return new Excerpt(type.getSimpleName() + ".java", begin + 1, lines);
     }
 
-    /** The place of the line with the planted mistake. */
-    int mistake() {
+    /** The place of the line with the injected bug. */
+    int bug() {
         return markedLine(lines);
     }
 

@@ -185,14 +185,14 @@ public final class Scene {
     }
 
     /**
-     * Asks the reader to find the planted mistake in a class that has just been used.
+     * Asks the reader to find the injected bug in a class that has just been used.
      *
      * @param type has a line that ends with {@code // the mistake}
      * @param because what is wrong with that line
      */
     public void findMistake(Class<?> type, String because) {
-        Excerpt code = Excerpt.aroundMistake(type);
-        add(new Step.Mistaken(code.unmarked(), code.mistake(), because));
+        Excerpt code = Excerpt.aroundBug(type);
+        add(new Step.Mistaken(code.unmarked(), code.bug(), because));
     }
 
     // For the other classes of this package.

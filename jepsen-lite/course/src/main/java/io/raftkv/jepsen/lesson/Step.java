@@ -51,7 +51,7 @@ public sealed interface Step {
     record Judged(String check, Conclusion conclusion, String explanation) implements Step {}
 
     /**
-     * The code that has just run contains a mistake, which the reader is asked to find.
+     * The code that has just run contains a bug, which the reader is asked to find.
      *
      * @param code the code
      * @param line the place of the wrong line, from 0

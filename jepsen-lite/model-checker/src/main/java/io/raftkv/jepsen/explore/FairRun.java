@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class FairRun {
 
     /** In election timeouts. The correct core needs a few; the rest allows for bad luck with the random ones. */
-    private static final int PATIENCE = 100;
+    private static final int TIMEOUT = 100;
 
     /** Above the numbers of all commands and changes of the search. */
     private static final int FIRST_COMMAND = 101;
@@ -60,7 +60,7 @@ final class FairRun {
      */
     void run() {
         begin();
-        long left = PATIENCE
+        long left = TIMEOUT
                 * raftOf(cluster.servers().getFirst())
                         .config()
                         .electionTimeout()
@@ -68,7 +68,7 @@ final class FairRun {
         for (String lack = advance(); lack != null; lack = advance()) {
             left -= Math.max(fireNextTimer(), 1_000_000); // so that a timer that is always due ends the run too
             GuaranteeBroken.unless(
-                    left > 0, OrderedCluster.PROGRESS, "after " + PATIENCE + " election timeouts, " + lack);
+                    left > 0, OrderedCluster.PROGRESS, "after " + TIMEOUT + " election timeouts, " + lack);
         }
         if (triesTransfer) {
             transfer();

@@ -140,7 +140,7 @@ final class LocalState {
      * whether it can still arrive.
      *
      * @param number the message's number
-     * @param states asks the core, because a core with a mistake may act on a message that it should ignore
+     * @param states asks the core, because a core with a bug may act on a message that it should ignore
      */
     boolean isPast(int number, Message message, LocalStates states) {
         if (number >= known.length) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalStates {
 
     private final Map<Long, RaftConfig> configs = new HashMap<>();
-    private final Configuration founders;
+    private final Configuration initialMembers;
     private final Symmetry symmetry;
     private final Fingerprints fingerprints;
     private final MessageNumbers messages;
@@ -34,9 +34,9 @@ final class LocalStates {
             Symmetry symmetry,
             Fingerprints fingerprints,
             MessageNumbers messages) {
-        this.founders = Configuration.of(symmetry.ids().subList(0, bounds.founders()));
+        this.initialMembers = Configuration.of(symmetry.ids().subList(0, bounds.founders()));
         for (long id : symmetry.ids()) {
-            var config = Run.configOf(id, founders.isVoter(id) ? founders : Configuration.NONE)
+            var config = Run.configOf(id, initialMembers.isVoter(id) ? initialMembers : Configuration.NONE)
                     .withElections(elections);
             configs.put(id, bounds.hasLeases() ? config.withReadPolicy(ModelClock.LEASES) : config);
         }
@@ -46,8 +46,8 @@ final class LocalStates {
     }
 
     /** The first configuration of the cluster. */
-    Configuration founders() {
-        return founders;
+    Configuration initialMembers() {
+        return initialMembers;
     }
 
     /** A server that has never run. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that in the way that is worst for a lease: a tick is 300 ms for a leader and 500 ms for every other server. So a lease
  * of 600 ms and an election timeout of 1 s both last exactly two ticks. Election timeouts are the shortest, and a server
  * may notice its timer any time after it has run out. Every way that the search finds is therefore possible with clocks
- * that keep their bound. The converse does not hold: a mistake that shows only between two ticks is missed.
+ * that keep their bound. The converse does not hold: a bug that shows only between two ticks is missed.
  *
  * <p><b>In a {@link FairRun}</b> all clocks run at the same speed, and election timeouts are random.
  */

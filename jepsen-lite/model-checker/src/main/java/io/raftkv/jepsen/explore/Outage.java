@@ -57,7 +57,7 @@ record Outage(Kind kind, int position) {
                 && hasMajority(committed.configuration().oldVoters(), missing);
     }
 
-    /** Does not ask the core, whose idea of a majority may be the mistake. */
+    /** Does not ask the core, whose idea of a majority may be the bug. */
     private static boolean hasMajority(List<Long> voters, long missing) {
         return voters.size() > 2 || !voters.contains(missing);
     }

@@ -28,8 +28,8 @@ final class SafetyInvariants {
     private final List<ConfigurationEntry> configurations;
 
     /** For a cluster that has never run. */
-    SafetyInvariants(Configuration founders) {
-        this(new Figure3(), List.of(), List.of(new ConfigurationEntry(0, founders)));
+    SafetyInvariants(Configuration initialMembers) {
+        this(new Figure3(), List.of(), List.of(new ConfigurationEntry(0, initialMembers)));
     }
 
     private SafetyInvariants(Figure3 figure3, List<Long> committedBeforeRead, List<ConfigurationEntry> configurations) {

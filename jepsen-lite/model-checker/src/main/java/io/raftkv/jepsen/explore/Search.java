@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * One of several searches that together reach further than a single one could: the number of states multiplies with
- * every bound, but most mistakes need only one or two kinds of events.
+ * every bound, but most bugs need only one or two kinds of events.
  *
  * @param subject what this search is deep in, in words for the user
  * @param bounds how much can happen
@@ -16,7 +16,7 @@ public record Search(String subject, Bounds bounds, int events) {
     public static final int TO_THE_END = Integer.MAX_VALUE;
 
     /**
-     * With {@link StateSpace#lookingAhead}, these find the planted mistakes that {@code StateSpaceTest} lists. The quick ones
+     * With {@link StateSpace#lookingAhead}, these find the injected bugs that {@code StateSpaceTest} lists. The quick ones
      * come first.
      */
     public static final List<Search> DEFAULTS = List.of(

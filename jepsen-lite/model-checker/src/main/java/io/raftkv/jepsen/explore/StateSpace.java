@@ -121,7 +121,7 @@ public final class StateSpace {
         try {
             var servers = symmetry.ids().stream().map(states::start).toArray(LocalState[]::new);
             first = new GlobalState(
-                    servers, noMessages(), histories.of(new SafetyInvariants(states.founders())), 0, null);
+                    servers, noMessages(), histories.of(new SafetyInvariants(states.initialMembers())), 0, null);
         } catch (RuntimeException failure) {
             firstFailure.failedToStart(failure);
             return firstFailure.violation();

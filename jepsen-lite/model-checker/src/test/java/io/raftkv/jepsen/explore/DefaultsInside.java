@@ -35,7 +35,7 @@ public final class DefaultsInside implements UnaryOperator<String> {
             Arrays.stream(actions.split("\\.")).skip(1).map(Action::parse).forEach(run::act);
         } catch (IllegalStateException broken) {
             return GuaranteeBroken.nameOf(broken);
-        } catch (ArithmeticException planted) {
+        } catch (ArithmeticException injected) {
             return "an exception";
         }
         throw new AssertionError("this run breaks nothing: " + actions);

@@ -55,7 +55,7 @@ class StateSpaceTest {
         return search.apply(elections.name());
     }
 
-    private static List<Replacement> mistake(String id) {
+    private static List<Replacement> bug(String id) {
         return Mistakes.ALL.stream()
                 .filter(known -> known.id().equals(id))
                 .findFirst()
@@ -96,7 +96,7 @@ class StateSpaceTest {
     @ParameterizedTest
     @CsvSource({"votes-for-old-log, Leader Completeness, 0", "vote-not-written, Election Safety, 1"})
     void shortestWayToABrokenGuaranteeIsFound(String id, String guarantee, int crashes) throws IOException {
-        var found = search(mistake(id), new int[] {3, 2, 0, 0, crashes, 0}, Duration.ofDays(1))
+        var found = search(bug(id), new int[] {3, 2, 0, 0, crashes, 0}, Duration.ofDays(1))
                 .split("\t");
 
         assertThat(found).startsWith(guarantee, "8");
@@ -193,7 +193,7 @@ class StateSpaceTest {
             })
     @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
     void defaultSearchesFindEveryUnsafeElectionAndReplication(String id) throws IOException {
-        assertThat(searchByDefault(mistake(id), Elections.WITH_PRE_VOTE)).isNotEmpty();
+        assertThat(searchByDefault(bug(id), Elections.WITH_PRE_VOTE)).isNotEmpty();
     }
 
     @Test
@@ -217,12 +217,12 @@ class StateSpaceTest {
     void printShortestWayToEachMistake() throws IOException {
         var within = Duration.ofSeconds(Long.getLong("raftkv.explore.seconds"));
         var found = new ArrayList<String>();
-        for (Mistake mistake : Mistakes.ALL) {
+        for (Mistake bug : Mistakes.ALL) {
             String way = "";
             for (int i = 0; i < BOUNDS.size() && way.isEmpty(); i++) {
-                way = search(mistake.changes(), BOUNDS.get(i), within);
+                way = search(bug.changes(), BOUNDS.get(i), within);
             }
-            System.out.println("| " + mistake.id() + " | " + way.replace("\t", " | ") + " |");
+            System.out.println("| " + bug.id() + " | " + way.replace("\t", " | ") + " |");
             found.add(way);
         }
         assertThat(found).filteredOn(way -> !way.isEmpty()).hasSizeGreaterThanOrEqualTo(8);

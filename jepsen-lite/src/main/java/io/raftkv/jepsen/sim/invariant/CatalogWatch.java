@@ -39,7 +39,7 @@ public final class CatalogWatch {
         Set<Long> left = new HashSet<>();
         for (Keyspace old : before.keyspaces()) {
             Keyspace keyspace = after.keyspace(old.group());
-            if (keyspace != null && keyspace.founders().equals(old.founders())) {
+            if (keyspace != null && keyspace.initialMembers().equals(old.initialMembers())) {
                 old.replicas().stream()
                         .filter(replica -> keyspace.replica(replica.server()) == null)
                         .filter(replica -> !isMachineLost.test(replica.machine()))

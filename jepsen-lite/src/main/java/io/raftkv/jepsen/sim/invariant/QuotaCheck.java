@@ -17,12 +17,12 @@ import java.util.random.RandomGenerator;
  * Fills a server that is close to its quota. It may exceed the quota by one write, like an etcd. Then it must refuse
  * writes and raise its alarm, and must still delete. For a time without faults and without other clients.
  *
- * @param store of a server whose quota is {@link #ROOM_BYTES} above its size
+ * @param store of a server whose quota is {@link #FREE_BYTES} above its size
  * @param member the id of that server
  * @param key is written and deleted; nobody else may use it
  */
 public record QuotaCheck(Store store, long member, String key, RandomGenerator random) {
-    public static final int ROOM_BYTES = 2_500;
+    public static final int FREE_BYTES = 2_500;
 
     private static final int VALUE_BYTES = 1_000;
 
@@ -40,9 +40,9 @@ public record QuotaCheck(Store store, long member, String key, RandomGenerator r
     }
 
     private CompletableFuture<?> fill(int written) {
-        if (written > ROOM_BYTES + VALUE_BYTES) {
+        if (written > FREE_BYTES + VALUE_BYTES) {
             throw new IllegalStateException(
-                    written + " bytes were written, although the quota left room for " + ROOM_BYTES);
+                    written + " bytes were written, although the quota left space for " + FREE_BYTES);
         }
         return write().handle((done, failure) -> {
                     // If the first write is refused, an earlier alarm may still be active.

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows since when each server has had nothing to excuse it: it has belonged to a majority under one leader, whose servers
+ * Tracks how long each server has been able to work: it has belonged to a majority under one leader, whose servers
  * run, have good links to the leader and right clocks, and keep up with its log. Faults of other servers may be in force.
  */
 public final class StablePeriod {

@@ -109,27 +109,27 @@ public final class ApplyCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--watch needs a file, and excludes --dry-run");
         }
         Declaration declared = read();
-        var patience = patience(wait);
+        var timeout = timeout(wait);
         boolean isLimited = !watch && spec.commandLine().getParseResult().hasMatchedOption("--wait");
         var draining = new ManagedCluster.Draining(
-                () -> isLimited ? patience : patience(MAX_DRAIN), watch ? this::printWithTime : this::print);
+                () -> isLimited ? timeout : timeout(MAX_DRAIN), watch ? this::printWithTime : this::print);
         try (var cluster = new ManagedCluster(endpoints.get(), connector, draining)) {
             if (isDiff || dryRun) {
                 var plan = cluster.plan(declared);
                 plan.forEach(step -> print(step.text()));
                 return isDiff && !plan.isEmpty() ? 1 : 0;
             }
-            return watch ? watch(cluster, declared) : apply(cluster, declared, patience);
+            return watch ? watch(cluster, declared) : apply(cluster, declared, timeout);
         } catch (UnfitFileException unfit) {
             complain(String.valueOf(unfit.getMessage()));
             return 1;
         }
     }
 
-    private int apply(ManagedCluster cluster, Declaration declared, Reconciler.Patience patience)
+    private int apply(ManagedCluster cluster, Declaration declared, Reconciler.WaitPolicy timeout)
             throws InterruptedException {
         var run = new Reconciler(() -> cluster.plan(declared), this::print);
-        var left = run.run(patience);
+        var left = run.run(timeout);
         left.forEach(line -> complain(NOT_DONE + line));
         if (left.isEmpty()) {
             int changes = run.changes();
@@ -172,7 +172,7 @@ public final class ApplyCommand implements Callable<Integer> {
         print(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
     }
 
-    private static Reconciler.Patience patience(Duration limit) {
+    private static Reconciler.WaitPolicy timeout(Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         return () -> {
             Thread.sleep(PAUSE);

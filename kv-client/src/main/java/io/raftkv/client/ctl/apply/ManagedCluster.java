@@ -35,10 +35,10 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     /**
      * How a removal waits for the replicas on its machine.
      *
-     * @param patience begins a wait
+     * @param timeout begins a wait
      * @param progress receives the reason for waiting whenever it changes
      */
-    record Draining(Supplier<Reconciler.Patience> patience, Consumer<String> progress) {}
+    record Draining(Supplier<Reconciler.WaitPolicy> timeout, Consumer<String> progress) {}
 
     private final ApplyCommand.Connector connector;
     private final List<Endpoint> given;
@@ -189,7 +189,7 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
             return;
         }
         client.keyspaces().drainToShrink(Long.toHexString(id));
-        var patience = draining.patience().get();
+        var timeout = draining.timeout().get();
         var told = List.<String>of();
         try {
             while (!left.isEmpty()) {
@@ -199,7 +199,7 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
                                     + Long.toHexString(id) + "; 'kvctl keyspace status' shows how far they are");
                     told = left;
                 }
-                if (!patience.pause()) {
+                if (!timeout.pause()) {
                     return;
                 }
                 left = movableKeyspaces(id);

@@ -15,7 +15,7 @@ record PlannedChange(Kind kind, String text, Runnable action) {
         /** Carries it out, and makes a new plan. */
         DECISIVE_CHANGE,
         /** Carries it out once and makes a new plan. Clients' writes may make it due again at any time. */
-        UPKEEP,
+        MAINTENANCE,
         /** Waits until the difference goes away, and leaves the rest of the plan until then. */
         WAIT,
         /** Reports it, because no request can remove it. */
@@ -30,8 +30,8 @@ record PlannedChange(Kind kind, String text, Runnable action) {
         return new PlannedChange(Kind.DECISIVE_CHANGE, text, action);
     }
 
-    static PlannedChange upkeep(String text, Runnable action) {
-        return new PlannedChange(Kind.UPKEEP, text, action);
+    static PlannedChange maintenance(String text, Runnable action) {
+        return new PlannedChange(Kind.MAINTENANCE, text, action);
     }
 
     static PlannedChange waitFor(String text) {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 final class Reconciler {
 
     /** Lets time pass while the cluster is not ready for the next step. */
-    interface Patience {
+    interface WaitPolicy {
         /** Waits a little. Returns false if the time is up. */
         boolean pause() throws InterruptedException;
     }
@@ -31,7 +31,7 @@ final class Reconciler {
     }
 
     /** Returns what still differs or why the run has failed, one line each; nothing if the cluster is as declared. */
-    List<String> run(Patience patience) throws InterruptedException {
+    List<String> run(WaitPolicy timeout) throws InterruptedException {
         while (true) {
             List<String> left;
             List<String> awaited;
@@ -61,7 +61,7 @@ final class Reconciler {
                 }
                 awaited = List.of(left.getFirst() + "; trying again");
             }
-            if (!patience.pause()) {
+            if (!timeout.pause()) {
                 return left;
             }
             awaited.stream().filter(told::add).forEach(progress);
@@ -78,7 +78,7 @@ final class Reconciler {
         for (PlannedChange step : planner.get()) {
             if (!done.contains(step.text())) {
                 steps.add(step);
-            } else if (step.kind() != PlannedChange.Kind.UPKEEP) {
+            } else if (step.kind() != PlannedChange.Kind.MAINTENANCE) {
                 steps.add(PlannedChange.byHand(
                         "'" + step.text() + "' had no effect, or was undone at once; find out why"));
                 break;

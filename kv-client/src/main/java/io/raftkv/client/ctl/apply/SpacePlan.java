@@ -36,7 +36,7 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         long oldest = client.get(ANY_KEY).header().revision() - kept;
         long tooOld = oldest - kept / SLACK - 1;
         if (tooOld > 0 && isStored(tooOld, client)) {
-            steps.add(PlannedChange.upkeep(
+            steps.add(PlannedChange.maintenance(
                     "compact the history to its last " + kept + " revisions", () -> client.compactPhysically(oldest)));
         }
     }
@@ -68,28 +68,28 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         }
         var members = cluster.list();
         var states = cluster.states(members);
-        boolean hasRoom = true;
+        boolean hasSpace = true;
         for (var member : silent(members, states)) {
             if (alarms.stream().anyMatch(alarm -> alarm.memberId() == member.id())) {
-                hasRoom = false;
+                hasSpace = false;
                 steps.add(PlannedChange.byHand("the alarm NOSPACE stays while member " + Long.toHexString(member.id())
-                        + " " + silence(member) + "; if it has room or is down, run " + disarm()));
+                        + " " + silence(member) + "; if it has free space or is down, run " + disarm()));
             }
         }
         for (var state : states) {
             var status = state.status();
             if (status.dbSizeQuota() > 0 && status.dbSize() >= status.dbSizeQuota()) {
-                hasRoom = false;
+                hasSpace = false;
                 String name = state.member().name();
                 if (status.dbSizeInUse() < status.dbSizeQuota()) {
-                    steps.add(PlannedChange.upkeep("defragment " + name, () -> cluster.defragment(state)));
+                    steps.add(PlannedChange.maintenance("defragment " + name, () -> cluster.defragment(state)));
                 }
                 steps.add(PlannedChange.byHand("the alarm NOSPACE stays while " + name
                         + " is over its quota; delete keys, keep fewer revisions, or raise "
                         + (isFirstKeyspace() ? "--quota-backend-bytes" : "it with " + setQuota("SIZE"))));
             }
         }
-        if (hasRoom) {
+        if (hasSpace) {
             steps.add(PlannedChange.decisive("disarm the alarm NOSPACE", () -> client.alarmDisarm(Alarm.Type.NOSPACE)));
         }
     }

@@ -69,9 +69,9 @@ public final class SnapshotCommands extends Subcommand {
                     .map(each -> Origin.of(each.endpoint(), each.status()))
                     .map(each -> needsNonces ? each.withNonces(client) : each)
                     .toList();
-            var objection = asked.whyNotOneCluster(origins);
-            if (objection.isPresent()) {
-                err().println("kvctl snapshot save: nothing was saved, because " + objection.get()
+            var problem = asked.whyNotOneCluster(origins);
+            if (problem.isPresent()) {
+                err().println("kvctl snapshot save: nothing was saved, because " + problem.get()
                         + "; see kvctl diagnose, and give only the --endpoints of the one to save");
                 return 1;
             }

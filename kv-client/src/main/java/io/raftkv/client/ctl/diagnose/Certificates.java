@@ -62,7 +62,7 @@ record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
         var certificate = "the certificate that " + owner + " shows to " + (isPeer ? "other members" : "clients");
         var remedy = "sign a new one, and replace the files of "
                 + (isPeer ? "--peer-cert-file and --peer-key-file" : "--cert-file and --key-file")
-                + "; the server needs no restart. If the certificate has another date, renew the authority that has signed it";
+                + "; the server needs no restart. If the certificate has another date, renew the CA that has signed it";
         if (facts.now().isAfter(until)) {
             findings.accept(new Finding(Problem.CERTIFICATE_INVALID, certificate + " expired on " + until, remedy));
         } else if (facts.now().plus(soon).isAfter(until)) {

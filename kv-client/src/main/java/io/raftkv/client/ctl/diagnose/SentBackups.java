@@ -11,7 +11,7 @@ record SentBackups(ClusterFacts facts, Consumer<Finding> findings) {
     /** A daily backup is due, as for the alert NoBackup. */
     private static final Duration DUE = Duration.ofHours(26);
 
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     void check() {
         var sent = new TreeMap<String, Double>();
@@ -55,9 +55,9 @@ record SentBackups(ClusterFacts facts, Consumer<Finding> findings) {
     }
 
     private static String some(Collection<String> keyspaces) {
-        int others = keyspaces.size() - MOST_NAMED;
+        int others = keyspaces.size() - MAX_NAMED;
         return (keyspaces.size() == 1 ? "the keyspace " : "the keyspaces ")
-                + String.join(", ", keyspaces.stream().limit(MOST_NAMED).toList())
+                + String.join(", ", keyspaces.stream().limit(MAX_NAMED).toList())
                 + (others > 0 ? " and " + others + " more" : "");
     }
 }

@@ -17,15 +17,15 @@ import io.raftkv.server.auth.Logins;
 import io.raftkv.server.config.AuthSettings.CommonNames;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.rights.Access;
-import io.raftkv.server.rights.AuthState;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Access;
+import io.raftkv.server.permissions.AuthState;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out who makes a call, by its token or the common name of the client's certificate, and refuses calls for which
- * the user lacks the {@link CallRights}. Services get the user from {@link #caller()}.
+ * the user lacks the {@link CallPermissions}. Services get the user from {@link #caller()}.
  *
  * <p>This member may have missed a login, or a change of users and roles. So a call with an unknown token, or one that
  * needs the latest permissions, waits until this member has applied everything that was committed before. If it cannot
@@ -78,18 +78,18 @@ public final class Authentication implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        var rights = CallRights.of(call.getMethodDescriptor().getFullMethodName());
+        var permissions = CallPermissions.of(call.getMethodDescriptor().getFullMethodName());
         var token = token(headers);
         boolean isCurrent = !firstUsers.isMissing();
         if (isCurrent
                 && token == null
-                && rights == CallRights.OF_REQUEST
+                && permissions == CallPermissions.OF_REQUEST
                 && !store.auth().isEnabled()) {
             return next.startCall(call, headers); // the usual case without users, which should cost nothing
         }
-        var arrived = new Arrived<>(call, headers, next, rights, token);
+        var arrived = new Arrived<>(call, headers, next, permissions, token);
         boolean isUnknown = token != null && logins.read(token) == null;
-        if (isCurrent && !isUnknown && rights != CallRights.ROOT_BY_LATEST_RIGHTS) {
+        if (isCurrent && !isUnknown && permissions != CallPermissions.ROOT_BY_LATEST_PERMISSIONS) {
             return begin(arrived);
         }
         var held = new HeldCall<>(call, () -> begin(arrived));
@@ -120,7 +120,7 @@ public final class Authentication implements ServerInterceptor {
             ServerCall<Q, A> call,
             Metadata headers,
             ServerCallHandler<Q, A> next,
-            CallRights rights,
+            CallPermissions permissions,
             @Nullable String token) {}
 
     private <Q, A> ServerCall.Listener<Q> begin(Arrived<Q, A> arrived) {
@@ -128,14 +128,14 @@ public final class Authentication implements ServerInterceptor {
         var caller = caller(arrived, state);
         ObservedCalls.identify(arrived.call(), caller.user());
         ResponseMemory.current().charge().account().identify(caller.user());
-        var refusal = refusal(arrived.rights(), caller);
+        var refusal = refusal(arrived.permissions(), caller);
         if (refusal != null) {
             return Responses.refuse(arrived.call(), refusal);
         }
-        return switch (arrived.rights()) {
+        return switch (arrived.permissions()) {
             case NOTHING, OF_REQUEST, OF_EACH_WATCH -> start(arrived, arrived.call(), caller);
-            case USER, ROOT, ROOT_BY_LATEST_RIGHTS -> {
-                var checked = new CheckedCall<>(arrived.call(), arrived.rights(), caller);
+            case USER, ROOT, ROOT_BY_LATEST_PERMISSIONS -> {
+                var checked = new CheckedCall<>(arrived.call(), arrived.permissions(), caller);
                 yield checked.guard(start(arrived, checked, caller));
             }
         };
@@ -154,7 +154,7 @@ public final class Authentication implements ServerInterceptor {
                     ? CommonName.ofClient(arrived.call().getAttributes())
                     : "";
             // A certificate stays valid when its user is changed, even by changes that a backup finds only in the log.
-            long revision = arrived.rights() == CallRights.ROOT ? Long.MAX_VALUE : state.revision();
+            long revision = arrived.permissions() == CallPermissions.ROOT ? Long.MAX_VALUE : state.revision();
             return name.isEmpty() ? Caller.ANONYMOUS : Caller.of(name, revision);
         }
         var user = logins.read(arrived.token());
@@ -165,15 +165,15 @@ public final class Authentication implements ServerInterceptor {
     }
 
     /** Why the caller may not make such a call, as far as this member has applied the log; null if it may. */
-    private @Nullable Status refusal(CallRights rights, Caller caller) {
+    private @Nullable Status refusal(CallPermissions permissions, Caller caller) {
         var access = new Access(store.auth(), caller);
         try {
-            switch (rights) {
+            switch (permissions) {
                 case NOTHING, OF_EACH_WATCH -> {
                     // Everybody may begin the call.
                 }
                 case USER, OF_REQUEST -> access.requireUser();
-                case ROOT, ROOT_BY_LATEST_RIGHTS -> access.requireRoot();
+                case ROOT, ROOT_BY_LATEST_PERMISSIONS -> access.requireRoot();
             }
             return null;
         } catch (KvException refused) {
@@ -195,13 +195,13 @@ public final class Authentication implements ServerInterceptor {
      * data.
      */
     private final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private final CallRights rights;
+        private final CallPermissions permissions;
         private final Caller caller;
         private volatile boolean isRefused;
 
-        CheckedCall(ServerCall<Q, A> call, CallRights rights, Caller caller) {
+        CheckedCall(ServerCall<Q, A> call, CallPermissions permissions, Caller caller) {
             super(call);
-            this.rights = rights;
+            this.permissions = permissions;
             this.caller = caller;
         }
 
@@ -225,7 +225,7 @@ public final class Authentication implements ServerInterceptor {
 
         @Override
         public void sendMessage(A response) {
-            if (rights == CallRights.ROOT_BY_LATEST_RIGHTS || passes()) {
+            if (permissions == CallPermissions.ROOT_BY_LATEST_PERMISSIONS || passes()) {
                 super.sendMessage(response);
             }
         }
@@ -238,7 +238,7 @@ public final class Authentication implements ServerInterceptor {
         }
 
         private boolean passes() {
-            var refusal = refusal(rights, caller);
+            var refusal = refusal(permissions, caller);
             if (refusal != null) {
                 close(refusal, new Metadata());
                 isRefused = true;

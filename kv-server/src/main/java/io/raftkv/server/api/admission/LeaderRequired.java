@@ -35,7 +35,7 @@ public final class LeaderRequired implements AutoCloseable {
     private static final long START_CHECK_NANOS = 50_000_000;
 
     private final BooleanSupplier hasLeader;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     /**
      * The open streams that require a leader, in the order of their arrival, so that a simulation ends them in the same order
      * each time.
@@ -56,13 +56,13 @@ public final class LeaderRequired implements AutoCloseable {
      * Starts checking for a leader.
      *
      * @param hasLeader whether this member currently knows a leader
-     * @param patience how long streams stay open without a leader, and how long calls wait for the first one
+     * @param timeout how long streams stay open without a leader, and how long calls wait for the first one
      */
-    public LeaderRequired(Scheduler scheduler, BooleanSupplier hasLeader, Duration patience) {
+    public LeaderRequired(Scheduler scheduler, BooleanSupplier hasLeader, Duration timeout) {
         this.hasLeader = hasLeader;
-        this.patienceNanos = patience.toNanos();
+        this.timeoutNanos = timeout.toNanos();
         this.lastSeen = scheduler.nanoTime();
-        this.startEnd = lastSeen + patienceNanos;
+        this.startEnd = lastSeen + timeoutNanos;
         this.loop = scheduler.newLoop("leader-required", this::check);
         loop.start();
     }
@@ -137,7 +137,7 @@ public final class LeaderRequired implements AutoCloseable {
         }
         if (isThere || isAsleep) { // the stream that woke this loop was admitted while there was a leader
             lastSeen = now;
-        } else if (now - lastSeen >= patienceNanos) {
+        } else if (now - lastSeen >= timeoutNanos) {
             for (var stream : streams.toArray(new ServerCall<?, ?>[0])) {
                 streams.remove(stream);
                 stream.close(NO_LEADER, new Metadata());
@@ -148,7 +148,7 @@ public final class LeaderRequired implements AutoCloseable {
             return LoopBody.WHEN_WOKEN;
         }
         isAsleep = false;
-        return now + patienceNanos / 3;
+        return now + timeoutNanos / 3;
     }
 
     /** Stops checking. Open streams stay open. */

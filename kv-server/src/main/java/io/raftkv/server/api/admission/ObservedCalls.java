@@ -65,8 +65,8 @@ public final class ObservedCalls implements ServerInterceptor {
 
     /** The names of all methods for clients, without their services. */
     public static Set<String> methods() {
-        return Arrays.stream(CallRights.values())
-                .flatMap(rights -> rights.calls().stream())
+        return Arrays.stream(CallPermissions.values())
+                .flatMap(permissions -> permissions.calls().stream())
                 .map(call -> call.substring(call.indexOf('/') + 1))
                 .collect(Collectors.toSet());
     }

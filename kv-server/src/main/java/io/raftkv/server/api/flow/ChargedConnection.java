@@ -25,7 +25,7 @@ public final class ChargedConnection extends ChannelDuplexHandler {
      * How long a client may make no progress before it counts as stalled. Longer than a pause for garbage collection, and shorter
      * than the usual timeout of other clients that wait for memory.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** How long a client gets to react to data that a delayed event loop has only just sent. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
@@ -47,7 +47,7 @@ public final class ChargedConnection extends ChannelDuplexHandler {
                 ? NetUtil.toSocketAddressString(remote)
                 : "";
         var connection = new ChargedConnection(
-                budget.open(client, PATIENCE, () -> disconnect(channel), task -> whenCaughtUp(channel, task)));
+                budget.open(client, TIMEOUT, () -> disconnect(channel), task -> whenCaughtUp(channel, task)));
         channel.pipeline().addFirst(connection);
         channel.closeFuture().addListener(closed -> connection.socket.close());
         return connection.account;

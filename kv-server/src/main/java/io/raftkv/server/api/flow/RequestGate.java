@@ -202,14 +202,14 @@ public final class RequestGate {
         }
         while (demand > 0 && !isPaused && !isClosed && !announced.isEmpty()) {
             long cost = announced.element().cost();
-            var room = source == Source.FORWARDED
+            var reservation = source == Source.FORWARDED
                     ? charge.acquireForPeer(cost, Charge.NO_TIMEOUT)
                     : charge.acquire(cost, Charge.NO_TIMEOUT);
-            if (room.isDone()) {
-                pass(room.join());
+            if (reservation.isDone()) {
+                pass(reservation.join());
             } else {
                 isPaused = true;
-                var unused = room.thenAccept(isGranted -> onThread(() -> {
+                var unused = reservation.thenAccept(isGranted -> onThread(() -> {
                     isPaused = false;
                     pass(isGranted);
                     admit();

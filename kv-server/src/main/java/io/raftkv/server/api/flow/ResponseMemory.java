@@ -86,21 +86,21 @@ public final class ResponseMemory {
      * @param attempt is repeated only if {@link ResponseLimit#take} has failed, which it never calls for a write
      */
     public <T> CompletableFuture<T> build(Function<ResponseLimit, CompletableFuture<T>> attempt) {
-        return build(attempt, new Room(0));
+        return build(attempt, new Reservation(0));
     }
 
-    private <T> CompletableFuture<T> build(Function<ResponseLimit, CompletableFuture<T>> attempt, Room room) {
-        return attempt.apply(room)
-                .whenComplete((response, failure) -> room.finish(failure == null))
+    private <T> CompletableFuture<T> build(Function<ResponseLimit, CompletableFuture<T>> attempt, Reservation reservation) {
+        return attempt.apply(reservation)
+                .whenComplete((response, failure) -> reservation.finish(failure == null))
                 .exceptionallyCompose(failure -> {
                     long most = Math.min(charge.maxResponseBytes(), charge.obtainableBytes());
-                    if (!room.wasShort || room.used > most || hasEnded) {
+                    if (!reservation.wasShort || reservation.used > most || hasEnded) {
                         return CompletableFuture.failedFuture(failure);
                     }
-                    long more = Math.min(room.used + room.used / 2, most);
+                    long more = Math.min(reservation.used + reservation.used / 2, most);
                     return charge.acquire(more, MAX_WAIT)
                             .thenCompose(isGranted -> isGranted
-                                    ? build(attempt, new Room(more))
+                                    ? build(attempt, new Reservation(more))
                                     : CompletableFuture.failedFuture(failure));
                 });
     }
@@ -117,13 +117,13 @@ public final class ResponseMemory {
         if (isWaiting) {
             return false;
         }
-        var room = charge.acquire(missing, Charge.NO_TIMEOUT);
-        if (room.isDone()) {
-            reserved += room.join() ? missing : 0;
+        var reservation = charge.acquire(missing, Charge.NO_TIMEOUT);
+        if (reservation.isDone()) {
+            reserved += reservation.join() ? missing : 0;
             return true;
         }
         isWaiting = true;
-        var unused = room.thenAccept(isGranted -> wake(isGranted ? missing : 0));
+        var unused = reservation.thenAccept(isGranted -> wake(isGranted ? missing : 0));
         return false;
     }
 
@@ -215,12 +215,12 @@ public final class ResponseMemory {
     }
 
     /** The memory of one attempt to build a response. Used by one thread at a time. */
-    private final class Room implements ResponseLimit {
+    private final class Reservation implements ResponseLimit {
         private long paid;
         private long used;
         private boolean wasShort;
 
-        Room(long paid) {
+        Reservation(long paid) {
             this.paid = paid;
         }
 

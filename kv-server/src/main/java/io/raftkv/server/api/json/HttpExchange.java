@@ -140,12 +140,12 @@ final class HttpExchange implements ServerStreams.Request {
         state = State.WAITING_FOR_MEMORY;
         long size = isComplete ? body.readableBytes() : announcedBytes() < 0 ? maxBytes : announcedBytes();
         grantedBytes = RequestGate.WEIGHT * size;
-        var room = charge.acquire(grantedBytes, Charge.NO_TIMEOUT);
-        if (room.isDone()) {
-            proceed(room.join());
+        var reservation = charge.acquire(grantedBytes, Charge.NO_TIMEOUT);
+        if (reservation.isDone()) {
+            proceed(reservation.join());
         } else if (queue(body.readableBytes())) {
             writer.setReading(isComplete); // a complete request must notice if its client disconnects
-            var unused = room.thenAcceptAsync(this::proceed, connection.eventLoop());
+            var unused = reservation.thenAcceptAsync(this::proceed, connection.eventLoop());
         }
     }
 

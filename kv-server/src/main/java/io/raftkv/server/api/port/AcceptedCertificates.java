@@ -25,12 +25,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class AcceptedCertificates extends X509ExtendedTrustManager {
 
-    private final X509ExtendedTrustManager authorities;
+    private final X509ExtendedTrustManager caCertificates;
     private final List<X509CRL> revoked;
     private final List<String> hostnames;
 
-    private AcceptedCertificates(X509ExtendedTrustManager authorities, List<X509CRL> revoked, List<String> hostnames) {
-        this.authorities = authorities;
+    private AcceptedCertificates(X509ExtendedTrustManager caCertificates, List<X509CRL> revoked, List<String> hostnames) {
+        this.caCertificates = caCertificates;
         this.revoked = revoked;
         this.hostnames = hostnames;
     }
@@ -49,12 +49,12 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
                 clients.hostnames());
     }
 
-    private static X509ExtendedTrustManager trusting(List<X509Certificate> authorities) {
+    private static X509ExtendedTrustManager trusting(List<X509Certificate> caCertificates) {
         try {
             var store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (var authority : authorities) {
-                store.setCertificateEntry("authority-" + store.size(), authority);
+            for (var ca : caCertificates) {
+                store.setCertificateEntry("authority-" + store.size(), ca);
             }
             var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
@@ -85,20 +85,20 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        authorities.checkClientTrusted(chain, authType, engine);
+        caCertificates.checkClientTrusted(chain, authType, engine);
         check(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        authorities.checkClientTrusted(chain, authType, socket);
+        caCertificates.checkClientTrusted(chain, authType, socket);
         check(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        authorities.checkClientTrusted(chain, authType);
+        caCertificates.checkClientTrusted(chain, authType);
         check(chain);
     }
 
@@ -123,7 +123,7 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        return caCertificates.getAcceptedIssuers();
     }
 
     /** Compares the subject alternative names of a certificate with a name (RFC 9525). */

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.raftkv.common.EventLoops;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
-import io.raftkv.server.api.admission.CallRights;
+import io.raftkv.server.api.admission.CallPermissions;
 import io.raftkv.server.api.admission.RequestReader;
 import io.raftkv.server.api.admission.UnimplementedServices;
 import io.raftkv.server.api.flow.ChargedConnection;
@@ -223,7 +223,7 @@ public final class ClientPorts implements AutoCloseable {
                         routes.largeRequests(),
                         protocols::addTo,
                         builder -> builder.protocolNegotiator(protocols));
-        CallRights.requireFor(server.getServices());
+        CallPermissions.requireFor(server.getServices());
         try {
             servers.add(server.start());
             return server.getPort();

@@ -19,7 +19,7 @@ final class ForwardedClients {
      * Longer than the timeout on the machine to which the client is connected, which can better judge whether the client is
      * stalled.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private record Client(MemoryAccount account, Set<Runnable> resets) {}
 
@@ -36,7 +36,7 @@ final class ForwardedClients {
     synchronized MemoryAccount add(String address, Runnable reset) {
         var client = clients.computeIfAbsent(address, absent -> {
             var resets = new HashSet<Runnable>();
-            return new Client(budget.open(address + " (forwarded)", PATIENCE, () -> evict(address, resets)), resets);
+            return new Client(budget.open(address + " (forwarded)", TIMEOUT, () -> evict(address, resets)), resets);
         });
         client.resets().add(reset);
         return client.account();
@@ -49,7 +49,7 @@ final class ForwardedClients {
         }
     }
 
-    /** The machine that forwards the calls of this client delays their responses itself; see {@link Excuses}. */
+    /** The machine that forwards the calls of this client delays their responses itself; see {@link BackpressureNotices}. */
     synchronized void excuse(String address) {
         var client = clients.get(address);
         if (client != null) {

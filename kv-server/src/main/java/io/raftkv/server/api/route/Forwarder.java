@@ -54,9 +54,9 @@ public final class Forwarder implements AutoCloseable {
     private final Function<String, ManagedChannel> connect;
     private final LongSupplier clock;
     private final Function<Duration, CompletableFuture<Void>> timer;
-    private final Duration patience;
+    private final Duration timeout;
     private final LocalKeyspaces local;
-    private final Excuses excuses;
+    private final BackpressureNotices backpressureNotices;
     private final Map<String, Link> links = new ConcurrentHashMap<>();
 
     /** The limits for the forwarded calls of each group. */
@@ -84,9 +84,9 @@ public final class Forwarder implements AutoCloseable {
         this.connect = connect;
         this.clock = clock;
         this.timer = timer;
-        this.patience = Duration.ofNanos(3 * electionTimeout.toNanos());
+        this.timeout = Duration.ofNanos(3 * electionTimeout.toNanos());
         this.local = local;
-        this.excuses = new Excuses(timer);
+        this.backpressureNotices = new BackpressureNotices(timer);
     }
 
     /** Registers the meters of forwarded calls and their connections. */
@@ -106,7 +106,7 @@ public final class Forwarder implements AutoCloseable {
         var its = limits.computeIfAbsent(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name()));
         return its.interceptCall(call, headers, (open, same) -> {
             var relay = new Relay<Q>(
-                    (ServerCall<Q, Object>) open, headers, table.clusterIdOf(keyspace), new Search(keyspace), excuses);
+                    (ServerCall<Q, Object>) open, headers, table.clusterIdOf(keyspace), new Search(keyspace), backpressureNotices);
             relay.start();
             return relay;
         });
@@ -136,7 +136,7 @@ public final class Forwarder implements AutoCloseable {
         var answer = new CompletableFuture<Long>();
         PeerDiscoveryGrpc.newStub(channelTo(urls.getFirst()))
                 .withWaitForReady()
-                .withDeadlineAfter(patience)
+                .withDeadlineAfter(timeout)
                 .leaseTime(request, new StreamObserver<>() {
                     @Override
                     public void onNext(LeaseTimeAnswer time) {
@@ -157,7 +157,7 @@ public final class Forwarder implements AutoCloseable {
     private void askForPage(PageRequest request, Search search, CompletableFuture<HttpAnswer> answer) {
         search.next(
                 channel -> ForwardingGrpc.newStub(channel)
-                        .withDeadlineAfter(patience)
+                        .withDeadlineAfter(timeout)
                         .page(request, new StreamObserver<>() {
                             @Override
                             public void onNext(PageAnswer page) {
@@ -181,7 +181,7 @@ public final class Forwarder implements AutoCloseable {
      */
     final class Search {
         private final long group;
-        private final long giveUpAt = clock.getAsLong() + patience.toNanos();
+        private final long giveUpAt = clock.getAsLong() + timeout.toNanos();
         private final Queue<String> untried;
         private long pauseMillis = FIRST_PAUSE_MILLIS;
 

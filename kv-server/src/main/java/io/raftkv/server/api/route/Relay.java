@@ -54,7 +54,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private final CallOrigin.Builder origin;
     private final CallOptions options;
     private final Forwarder.Search search;
-    private final Excuses excuses;
+    private final BackpressureNotices backpressureNotices;
     private final ResponseMemory memory = ResponseMemory.current();
     private final boolean hasSingleAnswer;
 
@@ -82,11 +82,11 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private CompletableFuture<?> passed = CompletableFuture.completedFuture(null);
 
     /** Prepares a call for the keyspace with this cluster id. */
-    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search, Excuses excuses) {
+    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search, BackpressureNotices backpressureNotices) {
         this.client = client;
         this.headers = headers;
         this.search = search;
-        this.excuses = excuses;
+        this.backpressureNotices = backpressureNotices;
 
         this.hasSingleAnswer = client.getMethodDescriptor().getType().serverSendsOneMessage();
         this.origin = originOf(client, clusterId);
@@ -281,11 +281,11 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
                     isExpected = false;
                     pass(message);
                 } else if (signal == null) {
-                    passed = whenThereIsRoom(message.size(), message.size(), () -> pass(message));
+                    passed = whenMemoryIsFree(message.size(), message.size(), () -> pass(message));
                 } else if (signal.getResponseBytes() != 0) {
                     isExpected = true;
                     var unused =
-                            whenThereIsRoom(Integer.toUnsignedLong(signal.getResponseBytes()), 0, Relay.this::resume);
+                            whenMemoryIsFree(Integer.toUnsignedLong(signal.getResponseBytes()), 0, Relay.this::resume);
                 } else {
                     owedRequests += signal.getRequests();
                     askClient();
@@ -310,18 +310,18 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         }
 
         /** Goes on when there is memory for a response, of which {@code arrivedBytes} are here already. */
-        private CompletableFuture<?> whenThereIsRoom(long bytes, long arrivedBytes, Runnable goOn) {
+        private CompletableFuture<?> whenMemoryIsFree(long bytes, long arrivedBytes, Runnable goOn) {
             if (memory.isTooLarge(bytes)) {
                 end(ChargedCall.NO_MEMORY);
                 return CompletableFuture.completedFuture(null);
             }
-            var room = memory.expect(bytes);
-            if (!room.isDone()) {
-                excuses.add(machine, origin, room);
+            var reservation = memory.expect(bytes);
+            if (!reservation.isDone()) {
+                backpressureNotices.add(machine, origin, reservation);
                 long mayFollow = hasSingleAnswer ? bytes - arrivedBytes : Forwarder.WINDOW_BYTES;
                 pause(arrivedBytes + Math.min(mayFollow, Forwarder.WINDOW_BYTES));
             }
-            return room.thenAccept(isGranted -> {
+            return reservation.thenAccept(isGranted -> {
                 if (isGranted) {
                     goOn.run();
                 } else {

@@ -166,8 +166,8 @@ public record Restore(
             if (each.name().equals(BackupCatalog.FIRST) || each.state() == BackupCatalog.State.MISSING) {
                 continue;
             }
-            var founders = machines.subList(0, Math.clamp(each.replicas(), 1, machines.size()));
-            var change = Changes.restore(each.name(), each.replicas(), each.quotaBytes(), each.rate(), founders);
+            var initialMembers = machines.subList(0, Math.clamp(each.replicas(), 1, machines.size()));
+            var change = Changes.restore(each.name(), each.replicas(), each.quotaBytes(), each.rate(), initialMembers);
             try {
                 catalog = catalog.after(
                         CatalogChange.newBuilder().setRestore(change).build());

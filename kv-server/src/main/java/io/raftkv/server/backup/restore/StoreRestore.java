@@ -89,8 +89,8 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
     }
 
     /** Where the log of a restored store begins. */
-    public static SnapshotMetadata logStart(Configuration founders) {
-        return new SnapshotMetadata(new LogPosition(ClusterIdentity.RESTORED_INDEX, TERM), founders);
+    public static SnapshotMetadata logStart(Configuration initialMembers) {
+        return new SnapshotMetadata(new LogPosition(ClusterIdentity.RESTORED_INDEX, TERM), initialMembers);
     }
 
     /**

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 /** The latest events of a cluster, in bounded memory. Of earlier ones, only their effect is kept. */
 final class History {
 
-    static final int MOST_EVENTS = 5_000;
-    private static final long MOST_CHARACTERS = 8 << 20;
+    static final int MAX_EVENTS = 5_000;
+    private static final long MAX_CHARACTERS = 8 << 20;
 
     /**
      * A line of a {@link io.raftkv.raft.node.Recording}.
@@ -34,7 +34,7 @@ final class History {
     void add(Event event) {
         events.add(event);
         characters += event.line().length();
-        while (events.size() > MOST_EVENTS || characters > MOST_CHARACTERS) {
+        while (events.size() > MAX_EVENTS || characters > MAX_CHARACTERS) {
             discard(events.removeFirst());
         }
     }

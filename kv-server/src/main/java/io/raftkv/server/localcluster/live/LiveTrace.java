@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 public final class LiveTrace implements AutoCloseable {
 
     /** More steps a second, besides heartbeats, would only keep a browser busy. */
-    static final int MOST_STEPS = 600;
+    static final int MAX_STEPS = 600;
 
     private static final int LONGEST_LINE = 256 << 10;
     private static final long SECOND = 1_000_000_000;
@@ -116,7 +116,7 @@ public final class LiveTrace implements AutoCloseable {
             return;
         }
         stepsInSecond++;
-        isSkipping |= stepsInSecond > MOST_STEPS || line.text().length() > LONGEST_LINE;
+        isSkipping |= stepsInSecond > MAX_STEPS || line.text().length() > LONGEST_LINE;
         if (!isSkipping || line.isState()) {
             publish(new Event(line.text(), sentences, ""));
         } else {
@@ -147,7 +147,7 @@ public final class LiveTrace implements AutoCloseable {
                     .filter(name -> !stopped.contains(name))
                     .forEach(name -> publish(Event.ofTrace(states.line(name))));
         }
-        isSkipping &= stepsInSecond > MOST_STEPS;
+        isSkipping &= stepsInSecond > MAX_STEPS;
         skipped = 0;
         stepsInSecond = 0;
         secondBegan = now;
@@ -224,7 +224,7 @@ public final class LiveTrace implements AutoCloseable {
 
     /** A queue of JSON objects: the servers' names by their ids, the history, the present, and then each later event. */
     synchronized BlockingQueue<String> subscribe() {
-        var queue = new ArrayBlockingQueue<String>(History.MOST_EVENTS + 5 * MOST_STEPS);
+        var queue = new ArrayBlockingQueue<String>(History.MAX_EVENTS + 5 * MAX_STEPS);
         var names = states.names().stream()
                 .collect(Collectors.toMap(name -> states.idOf(name).orElseThrow(), name -> name));
         queue.add(GSON.toJson(Map.of("names", names)));

@@ -32,8 +32,8 @@ import java.util.function.Function;
  */
 public final class PageServer implements AutoCloseable {
 
-    private static final int MOST_PAGES = 16;
-    private static final int MOST_COMMAND_BYTES = 64 << 10;
+    private static final int MAX_PAGES = 16;
+    private static final int MAX_COMMAND_BYTES = 64 << 10;
 
     /** The page has its scripts inside, and needs nothing from elsewhere. */
     private static final String POLICY = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline';"
@@ -42,7 +42,7 @@ public final class PageServer implements AutoCloseable {
     private final String page;
     private final LiveTrace trace;
     private final Function<List<String>, String> commands;
-    private final Semaphore pages = new Semaphore(MOST_PAGES);
+    private final Semaphore pages = new Semaphore(MAX_PAGES);
     private final LoopbackServer server;
 
     /**
@@ -77,7 +77,7 @@ public final class PageServer implements AutoCloseable {
     }
 
     private void execute(HttpExchange exchange) throws IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(MOST_COMMAND_BYTES + 1);
+        byte[] body = exchange.getRequestBody().readNBytes(MAX_COMMAND_BYTES + 1);
         try {
             send(exchange, 200, TEXT, commands.apply(words(body)));
         } catch (StartRefusedException refused) {
@@ -86,7 +86,7 @@ public final class PageServer implements AutoCloseable {
     }
 
     private static List<String> words(byte[] body) {
-        if (body.length > MOST_COMMAND_BYTES) {
+        if (body.length > MAX_COMMAND_BYTES) {
             throw new StartRefusedException("a command may have at most 64 KiB; use kvctl for larger values");
         }
         try {
@@ -102,7 +102,7 @@ public final class PageServer implements AutoCloseable {
 
     private void stream(HttpExchange exchange) throws IOException {
         if (!pages.tryAcquire()) {
-            send(exchange, 503, TEXT, MOST_PAGES + " pages are open already; close one of them");
+            send(exchange, 503, TEXT, MAX_PAGES + " pages are open already; close one of them");
             return;
         }
         var events = trace.subscribe();

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 final class TracedStates {
 
     /** Earlier terms are far outside the part of a log that the page shows. */
-    private static final int MOST_TERMS = 200;
+    private static final int MAX_TERMS = 200;
 
     /** By name, a line that has the whole state. */
     private final Map<String, JsonObject> states = new TreeMap<>();
@@ -60,7 +60,7 @@ final class TracedStates {
                 }
             }
         }
-        while (firsts.size() > MOST_TERMS) {
+        while (firsts.size() > MAX_TERMS) {
             firsts.removeFirst();
         }
     }

@@ -60,7 +60,7 @@ final class FullMerge {
         if (needed + LEFT_FREE_BYTES > SpaceLimit.freeBytes(database.directory())) {
             needed = besides + dataBytes(region);
         }
-        if (!hasRoom(database, needed)) {
+        if (!hasSpace(database, needed)) {
             return false;
         }
         database.limit().lift();
@@ -74,7 +74,7 @@ final class FullMerge {
     }
 
     /** Logs it if the disk has no free space for merged files of this size. */
-    static boolean hasRoom(RocksDatabase database, long bytes) {
+    static boolean hasSpace(RocksDatabase database, long bytes) {
         long free = SpaceLimit.freeBytes(database.directory());
         if (bytes + LEFT_FREE_BYTES > free) {
             LOG.warn(

@@ -48,11 +48,11 @@ final class InboxSpace {
     }
 
     private synchronized void reserve(long bytes) {
-        requireRoom(bytes, reservedBytes);
+        requireSpace(bytes, reservedBytes);
         reservedBytes += bytes;
     }
 
-    private void requireRoom(long bytes, long ofOthers) {
+    private void requireSpace(long bytes, long ofOthers) {
         long free = freeBytes.getAsLong();
         long needed = bytes + FullMerge.LEFT_FREE_BYTES;
         if (free - ofOthers < needed) {
@@ -82,7 +82,7 @@ final class InboxSpace {
 
         @Override
         public void write(ByteBuffer data) {
-            requireRoom(bytesNeeded(manifest, receiver), 0); // puts and merges do not know of the reservation
+            requireSpace(bytesNeeded(manifest, receiver), 0); // puts and merges do not know of the reservation
             receiver.write(data);
         }
 

@@ -46,7 +46,7 @@ final class RegionFile {
      * @throws StorageException.NoSpace before the file takes the space that the log needs
      */
     static void write(ReadView state, Path file) throws IOException {
-        requireRoom(file, 0);
+        requireSpace(file, 0);
         try (var raw = Files.newOutputStream(file);
                 var output = new BufferedOutputStream(new Compressor(raw, file), BUFFER_BYTES)) {
             ContentsFile.write(state, output);
@@ -81,7 +81,7 @@ final class RegionFile {
         }
     }
 
-    private static void requireRoom(Path file, long writtenBytes) {
+    private static void requireSpace(Path file, long writtenBytes) {
         long bytes = writtenBytes < SMALL_FILE_BYTES ? LEAST_FREE_BYTES : SpaceLimit.LEFT_FREE_BYTES;
         Path directory = Objects.requireNonNull(file.getParent());
         if (SpaceLimit.freeBytes(directory) < bytes) {
@@ -108,7 +108,7 @@ final class RegionFile {
             super.deflate();
             if (def.getBytesWritten() >= checkAt) {
                 checkAt += CHECK_EVERY_BYTES;
-                requireRoom(file, def.getBytesWritten());
+                requireSpace(file, def.getBytesWritten());
             }
         }
     }

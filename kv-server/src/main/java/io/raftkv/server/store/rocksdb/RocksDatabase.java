@@ -50,7 +50,7 @@ final class RocksDatabase {
     private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
 
     /** Whether merges may have to wait for disk space, according to the last check. */
-    private boolean roomIsScarce;
+    private boolean spaceIsScarce;
 
     private final ReentrantLock merges = new ReentrantLock();
 
@@ -188,13 +188,13 @@ final class RocksDatabase {
     void followFreeSpace() {
         var unused = rocksPath.isBroken(); // updates the access time of a link, so cleanups of old files spare it
         boolean isScarce = limit().follow(directory);
-        if (isScarce == roomIsScarce) {
+        if (isScarce == spaceIsScarce) {
             return;
         }
-        roomIsScarce = isScarce;
+        spaceIsScarce = isScarce;
         try {
             for (ColumnFamilyHandle family : families.values()) {
-                db.setOptions(family, RocksTuning.forRoom(isScarce));
+                db.setOptions(family, RocksTuning.forSpace(isScarce));
             }
         } catch (RocksDBException e) {
             throw failed("set up", e);
@@ -231,7 +231,7 @@ final class RocksDatabase {
     }
 
     /** Whether the disk has enough space to merge the small files that frequent flushes leave. */
-    boolean hasRoomToFlush() {
+    boolean hasSpaceToFlush() {
         return SpaceLimit.freeBytes(directory) >= SpaceLimit.SCARCE_BYTES;
     }
 

@@ -101,7 +101,7 @@ final class RocksLibrary {
             throw new StorageException(
                     "RocksDB's native library cannot be unpacked to " + System.getProperty("java.io.tmpdir") + ": "
                             + FileTrouble.reason(e)
-                            + ": make room or allow writing there, or choose another directory with "
+                            + ": free some space or allow writing there, or choose another directory with "
                             + "RAFTKV_JAVA_OPTS=-Djava.io.tmpdir=DIR",
                     e);
         }

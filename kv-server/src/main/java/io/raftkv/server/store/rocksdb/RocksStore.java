@@ -88,9 +88,9 @@ public final class RocksStore extends RegionStore {
     }
 
     /** Flushes, unless the disk is so full that the small files might not be merged. */
-    public void flushIfThereIsRoom() {
+    public void flushIfSpaceAllows() {
         live.run(region -> {
-            if (region.database().hasRoomToFlush()) {
+            if (region.database().hasSpaceToFlush()) {
                 region.flush();
             }
         });

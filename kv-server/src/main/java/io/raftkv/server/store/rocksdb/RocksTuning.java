@@ -124,11 +124,11 @@ final class RocksTuning implements AutoCloseable {
      * The size of the write buffers, and the numbers of unmerged files at which writes are slowed down and stopped:
      * RocksDB's defaults, or no limit if merges themselves wait for disk space.
      */
-    static MutableColumnFamilyOptions forRoom(boolean roomIsScarce) {
+    static MutableColumnFamilyOptions forSpace(boolean spaceIsScarce) {
         return MutableColumnFamilyOptions.builder()
-                .setWriteBufferSize(roomIsScarce ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
-                .setLevel0SlowdownWritesTrigger(roomIsScarce ? Integer.MAX_VALUE : SLOW_FROM_FILES)
-                .setLevel0StopWritesTrigger(roomIsScarce ? Integer.MAX_VALUE : STOP_FROM_FILES)
+                .setWriteBufferSize(spaceIsScarce ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
+                .setLevel0SlowdownWritesTrigger(spaceIsScarce ? Integer.MAX_VALUE : SLOW_FROM_FILES)
+                .setLevel0StopWritesTrigger(spaceIsScarce ? Integer.MAX_VALUE : STOP_FROM_FILES)
                 .build();
     }
 

@@ -30,19 +30,19 @@ record Separation(RocksDatabase database, ColumnFamilyHandle family, Runnable ch
             LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
         }
         for (var flushed = files(0); !flushed.isEmpty(); flushed = files(0)) {
-            if (sizeOf(files(1)) + sizeOf(flushed) > room()) {
+            if (sizeOf(files(1)) + sizeOf(flushed) > capacity()) {
                 emptyLevelOne();
             }
             long bytes = sizeOf(files(1));
             var oldest = new ArrayList<SstFileMetaData>();
             for (var file : flushed.reversed()) {
-                if (!oldest.isEmpty() && bytes + file.size() > room()) {
+                if (!oldest.isEmpty() && bytes + file.size() > capacity()) {
                     break;
                 }
                 bytes += file.size();
                 oldest.add(file);
             }
-            if (!FullMerge.hasRoom(database, bytes)) {
+            if (!FullMerge.hasSpace(database, bytes)) {
                 return false;
             }
             merge(oldest, 1);
@@ -57,7 +57,7 @@ record Separation(RocksDatabase database, ColumnFamilyHandle family, Runnable ch
                     files(2).stream().filter(other -> overlap(file, other)).toList();
             boolean isStillThere =
                     files(1).stream().anyMatch(other -> other.fileName().equals(file.fileName()));
-            if (isStillThere && file.size() + sizeOf(overlapped) <= room()) {
+            if (isStillThere && file.size() + sizeOf(overlapped) <= capacity()) {
                 merge(List.of(file), 2);
             }
         }
@@ -84,7 +84,7 @@ record Separation(RocksDatabase database, ColumnFamilyHandle family, Runnable ch
     }
 
     /** Leaves a quarter for what is written meanwhile. */
-    private long room() {
+    private long capacity() {
         return (SpaceLimit.freeBytes(database.directory()) - FullMerge.LEFT_FREE_BYTES) / 4 * 3;
     }
 

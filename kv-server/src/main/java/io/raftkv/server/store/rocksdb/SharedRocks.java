@@ -223,10 +223,10 @@ public final class SharedRocks implements AutoCloseable {
      * Flushes all stores, unless the disk is so full that the small files might not be merged. Does nothing if nothing
      * was written since the last flush.
      */
-    public void flushIfThereIsRoom() {
+    public void flushIfSpaceAllows() {
         records.run(entered -> {
             long wanted = flushes.wanted();
-            if (!flushes.isDone(wanted) && database.hasRoomToFlush()) {
+            if (!flushes.isDone(wanted) && database.hasSpaceToFlush()) {
                 flushes.await(wanted);
             }
         });

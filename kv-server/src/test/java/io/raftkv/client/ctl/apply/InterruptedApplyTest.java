@@ -49,7 +49,7 @@ class InterruptedApplyTest {
         List<String> left = List.of("not run");
         for (int runs = 0; runs < 300 && !left.isEmpty(); runs++) {
             try {
-                left = cluster.apply(declared).run(cluster.patience());
+                left = cluster.apply(declared).run(cluster.timeout());
             } catch (Killed killed) {
                 cluster.simulation.runFor(Duration.ofMillis(cluster.random.nextLong(1_000)));
             }
@@ -61,9 +61,9 @@ class InterruptedApplyTest {
         assertThat(cluster.list().stream()
                         .map(member -> new Declaration.Server(member.name(), member.peerUrls(), member.role())))
                 .containsExactlyInAnyOrderElementsOf(declared);
-        assertThat(cluster.fewestVoters).isGreaterThanOrEqualTo(Math.min(cluster.founders, voters(declared)));
+        assertThat(cluster.fewestVoters).isGreaterThanOrEqualTo(Math.min(cluster.initialMembers, voters(declared)));
         var again = cluster.apply(declared);
-        assertThat(again.run(cluster.patience())).isEmpty();
+        assertThat(again.run(cluster.timeout())).isEmpty();
         assertThat(again.changes()).isZero();
     }
 
@@ -77,7 +77,7 @@ class InterruptedApplyTest {
     private static final class Simulated implements MemberPlan.Members {
         final Simulation simulation;
         final RandomGenerator random;
-        final int founders;
+        final int initialMembers;
         final SimulatedCluster<KvResult> servers;
         final Set<Long> started = new HashSet<>();
         final long dead;
@@ -87,14 +87,14 @@ class InterruptedApplyTest {
         Simulated(long seed) {
             simulation = new Simulation(seed);
             random = simulation.random("apply");
-            founders = random.nextInt(1, 6);
+            initialMembers = random.nextInt(1, 6);
             servers = new SimulatedCluster<>(
                     simulation,
-                    founders,
+                    initialMembers,
                     new Trace(0),
                     (id, disk) -> new KvStateMachine(new MvccStore(new MemoryStore()), simulation.random("snapshots")));
             started.addAll(servers.ids());
-            dead = founders >= 3 && random.nextBoolean() ? random.nextLong(2, founders + 1L) : 0;
+            dead = initialMembers >= 3 && random.nextBoolean() ? random.nextLong(2, initialMembers + 1L) : 0;
             if (dead > 0) {
                 servers.kill(dead);
             }
@@ -107,7 +107,7 @@ class InterruptedApplyTest {
                     .mapToObj(id -> new Declaration.Server(
                             "S" + id,
                             List.of(url(id)),
-                            id > founders && random.nextInt(4) == 0 ? Member.Role.LEARNER : Member.Role.VOTER))
+                            id > initialMembers && random.nextInt(4) == 0 ? Member.Role.LEARNER : Member.Role.VOTER))
                     .toList();
         }
 
@@ -115,7 +115,7 @@ class InterruptedApplyTest {
             return new Reconciler(() -> MemberPlan.of(declared, this), line -> {});
         }
 
-        Reconciler.Patience patience() {
+        Reconciler.WaitPolicy timeout() {
             var pauses = new AtomicInteger();
             return () -> {
                 simulation.runFor(PAUSE);

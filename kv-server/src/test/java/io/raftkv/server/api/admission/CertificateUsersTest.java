@@ -25,7 +25,7 @@ import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.auth.Users;
 import io.raftkv.server.config.AuthSettings.CommonNames;
 import io.raftkv.server.config.TokenSettings;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

@@ -89,7 +89,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** A request for each call, and who may make it; see {@link CallRightsTest} and {@link ChangedRightsIT}. */
+/** A request for each call, and who may make it; see {@link CallPermissionsTest} and {@link ChangedRightsIT}. */
 final class ExpectedRights {
     static final ByteString KEY = ByteString.copyFromUtf8("k");
     static final long LEASE = 5;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderRequiredTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final ManualEnvironment environment = new ManualEnvironment();
     private volatile boolean hasLeader;
@@ -67,7 +67,7 @@ class LeaderRequiredTest {
 
     @BeforeEach
     void start() throws Exception {
-        leaderRequired = new LeaderRequired(environment, () -> hasLeader, PATIENCE);
+        leaderRequired = new LeaderRequired(environment, () -> hasLeader, TIMEOUT);
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(ServerInterceptors.intercept(new Service(), leaderRequired.unless(() -> false)))
                 .addService(ServerInterceptors.intercept(new Watches(), leaderRequired.unless(() -> false)))
@@ -91,7 +91,7 @@ class LeaderRequiredTest {
                 .withInterceptors(wantsLeader("true"))
                 .put(PutRequest.getDefaultInstance());
         put("false"); // the server has seen the earlier call, too, when this is answered
-        environment.letPass(PATIENCE.minusMillis(1));
+        environment.letPass(TIMEOUT.minusMillis(1));
         assertThat(waiting.isDone()).isFalse();
 
         hasLeader = true;
@@ -106,7 +106,7 @@ class LeaderRequiredTest {
                 .withInterceptors(wantsLeader("true"))
                 .put(PutRequest.getDefaultInstance());
         put("false");
-        environment.letPass(PATIENCE);
+        environment.letPass(TIMEOUT);
 
         assertThat(waiting)
                 .failsWithin(Duration.ofMinutes(1))
@@ -116,7 +116,7 @@ class LeaderRequiredTest {
 
     @Test
     void callThatRequiresALeaderIsRefusedWithoutOne() {
-        environment.letPass(PATIENCE);
+        environment.letPass(TIMEOUT);
         assertThatThrownBy(() -> put("true")).hasMessage("UNAVAILABLE: etcdserver: no leader");
 
         hasLeader = true;
@@ -140,7 +140,7 @@ class LeaderRequiredTest {
         await().until(() -> wants.received.get() == 1 && doesNot.received.get() == 1);
         environment.run();
         hasLeader = false;
-        environment.letPass(PATIENCE.minusMillis(1));
+        environment.letPass(TIMEOUT.minusMillis(1));
         assertThat(wants.failure).isNotDone();
         environment.letPass(Duration.ofMillis(1));
 

@@ -84,7 +84,7 @@ class CallLimitTest {
                 usual.metricsUrls(),
                 usual.logLevel(),
                 usual.faultInjection(),
-                usual.upkeep(),
+                usual.maintenance(),
                 usual.auth(),
                 usual.traceFile(),
                 RequestLogs.DEFAULTS,

@@ -105,7 +105,7 @@ class ChargedCallsTest {
 
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-            Responses.build(room -> read(room, (int) request.getLimit()), observer);
+            Responses.build(capacity -> read(capacity, (int) request.getLimit()), observer);
         }
 
         @Override
@@ -113,8 +113,8 @@ class ChargedCallsTest {
             Responses.send(CompletableFuture.completedFuture(TxnResponse.getDefaultInstance()), observer);
         }
 
-        private CompletableFuture<RangeResponse> read(ResponseLimit room, int bytes) {
-            if (!room.take(bytes)) {
+        private CompletableFuture<RangeResponse> read(ResponseLimit capacity, int bytes) {
+            if (!capacity.take(bytes)) {
                 return CompletableFuture.failedFuture(new KvException(KvError.ANSWER_TOO_LARGE));
             }
             mostUsed.accumulateAndGet(budget.usedBytes(), Math::max);

@@ -324,7 +324,7 @@ class ClientPortsTest {
                 List.of(new Url(Url.Scheme.HTTP, "localhost", 0)),
                 LogLevel.INFO,
                 ServerConfig.FaultInjection.DISABLED,
-                ServerConfig.Upkeep.DEFAULTS,
+                ServerConfig.Maintenance.DEFAULTS,
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,

@@ -287,7 +287,7 @@ class ClientTlsTest {
                 url,
                 plain.logLevel(),
                 plain.faultInjection(),
-                plain.upkeep(),
+                plain.maintenance(),
                 plain.auth(),
                 plain.traceFile(),
                 RequestLogs.DEFAULTS,

@@ -18,7 +18,7 @@ import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;
-import io.raftkv.server.rights.Caller;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
 import io.raftkv.server.store.rocksdb.RocksStore;

@@ -142,14 +142,14 @@ class LiveTraceTest {
 
     @Test
     void underHeavyLoadStepsAreSkippedAndTheStatesGivenInstead() throws IOException {
-        commit(3 * LiveTrace.MOST_STEPS);
+        commit(3 * LiveTrace.MAX_STEPS);
         long lastCommit = now - 1;
         step(2, "WIN_ELECTION", "", "");
         now += 1_000_000_000;
         trace.poll();
 
         var lines = trace.recording().lines().toList();
-        assertThat(lines).hasSizeLessThan(LiveTrace.MOST_STEPS + 10);
+        assertThat(lines).hasSizeLessThan(LiveTrace.MAX_STEPS + 10);
         assertThat(lines.subList(lines.size() - 4, lines.size()))
                 .satisfiesExactly(
                         election -> assertThat(election).contains("n2 leads"),
@@ -172,14 +172,14 @@ class LiveTraceTest {
                 "\"last\":{\"index\":7,\"term\":3}");
         trace.fault("n1 is cut off", List.of(List.of("n1", "n2")));
         trace.stopped("n2", "is killed");
-        for (int steps = 0; steps <= History.MOST_EVENTS; steps += 300) {
+        for (int steps = 0; steps <= History.MAX_EVENTS; steps += 300) {
             commit(300);
             now += 1_000_000_000;
             trace.poll();
         }
 
         var lines = trace.recording().lines().toList();
-        assertThat(lines).hasSize(History.MOST_EVENTS + 5);
+        assertThat(lines).hasSize(History.MAX_EVENTS + 5);
         assertThat(lines.get(1))
                 .contains("[{\"index\":1,\"term\":1},{\"index\":6,\"term\":2},{\"index\":7,\"term\":3}]");
         assertThat(lines.get(3)).contains("\"cuts\":[[\"n1\",\"n2\"]]");

@@ -113,7 +113,7 @@ class SharedRocksTest {
         stores.forEach(OrderedStore::flush);
         long version = filesVersion();
         assertThat(rocks.database().db().getLiveFilesMetaData()).hasSize(2);
-        rocks.flushIfThereIsRoom();
+        rocks.flushIfSpaceAllows();
         put(stores.getFirst(), List.of("02"), 1);
         stores.getLast().flush();
         for (var store : stores) {

@@ -63,14 +63,14 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
         return chain;
     }
 
-    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
-        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+    private static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
+        if (!ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
             return false;
         }
         try {
-            certificate.verify(authority.getPublicKey());
+            certificate.verify(ca.getPublicKey());
             return true;
-        } catch (GeneralSecurityException anotherAuthorityOfThisName) {
+        } catch (GeneralSecurityException anotherCaOfThisName) {
             return false;
         }
     }

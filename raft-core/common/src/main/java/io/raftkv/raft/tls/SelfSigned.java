@@ -84,7 +84,7 @@ public final class SelfSigned {
                 Der.encode(Der.SEQUENCE, time(start), time(start.plus(validity))),
                 name,
                 keys.getPublic().getEncoded(),
-                Der.encode(Der.explicit(3), Der.encode(Der.SEQUENCE, isAuthority(), validFor(hosts))));
+                Der.encode(Der.explicit(3), Der.encode(Der.SEQUENCE, isCa(), validFor(hosts))));
         var signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(keys.getPrivate());
         signature.update(content);
@@ -97,7 +97,7 @@ public final class SelfSigned {
     }
 
     /** Some clients only trust a certificate that is a CA, even if it is self-signed. */
-    private static byte[] isAuthority() {
+    private static byte[] isCa() {
         return extension(BASIC_CONSTRAINTS, Der.encode(Der.SEQUENCE, Der.encode(Der.BOOLEAN, new byte[] {(byte) 0xff
         })));
     }

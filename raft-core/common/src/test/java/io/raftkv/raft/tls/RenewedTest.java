@@ -22,7 +22,7 @@ class RenewedTest {
 
     private PemFile certificate;
     private PemFile key;
-    private Path authorities;
+    private Path caCertificates;
 
     private Instant now = START;
     private int changes;
@@ -31,7 +31,7 @@ class RenewedTest {
     void nameFiles() throws IOException {
         certificate = new PemFile("--cert-file", directory.resolve("server.crt"));
         key = new PemFile("--key-file", directory.resolve("server.key"));
-        authorities = Files.writeString(directory.resolve("ca.crt"), "one");
+        caCertificates = Files.writeString(directory.resolve("ca.crt"), "one");
     }
 
     @Test
@@ -53,8 +53,8 @@ class RenewedTest {
         var renewed = renewed();
         now = START.plus(Duration.ofDays(100));
         write(START, Duration.ofDays(90));
-        Files.writeString(authorities, "two");
-        changed(authorities);
+        Files.writeString(caCertificates, "two");
+        changed(caCertificates);
 
         assertThat(renewed.get()).isEqualTo(first + " for two");
     }
@@ -66,8 +66,8 @@ class RenewedTest {
 
         SelfSigned.create("CN=server", List.of("localhost"), START, Duration.ofDays(365))
                 .write(directory.resolve("not-yet-copied.crt"), key.path());
-        Files.writeString(authorities, "two");
-        changed(authorities);
+        Files.writeString(caCertificates, "two");
+        changed(caCertificates);
 
         assertThat(renewed.get()).isEqualTo(first + " for two");
     }
@@ -99,14 +99,14 @@ class RenewedTest {
         return new Renewed<>(
                 certificate,
                 key,
-                List.of(authorities),
+                List.of(caCertificates),
                 identity -> serialNumber(identity) + " for " + text(),
                 () -> now);
     }
 
     private String text() {
         try {
-            return Files.readString(authorities);
+            return Files.readString(caCertificates);
         } catch (IOException e) {
             throw new IllegalArgumentException(e);
         }

@@ -129,15 +129,15 @@ public final class ExplorerPage {
      * The page with the core.
      *
      * @param core the script that adds the core to {@code raftCores}
-     * @param mistakes the bugs that can be injected, as {@code mistakes.js} reads them
+     * @param bugs the bugs that can be injected, as {@code bugs.js} reads them
      * @param recordings the texts of the recordings by the ids of their lessons
      */
-    public static String of(String core, List<?> mistakes, Map<String, String> recordings) {
-        return of(core, mistakes, recordings, Code.ofThisBuild());
+    public static String of(String core, List<?> bugs, Map<String, String> recordings) {
+        return of(core, bugs, recordings, Code.ofThisBuild());
     }
 
     /** The same for a core that was compiled from {@code code}. */
-    public static String of(String core, List<?> mistakes, Map<String, String> recordings, Code code) {
+    public static String of(String core, List<?> bugs, Map<String, String> recordings, Code code) {
         var scripts = new StringBuilder();
         SCRIPTS.forEach(
                 script -> scripts.append(resource(script + ".js").strip()).append('\n'));
@@ -147,7 +147,7 @@ public final class ExplorerPage {
                 "style.css", resource("style.css") + resource("live.css"),
                 "core.js", core,
                 "code", json(withNode(code)),
-                "mistakes", json(mistakes),
+                "mistakes", json(bugs),
                 "fields", fieldsOfRecordings(),
                 "recordings", json(compressed),
                 "scripts", scripts.toString());

@@ -106,10 +106,10 @@ public final class Server {
      * kept.
      */
     public void crashWhileWriting() {
-        Dice fate = backstage.random("disk of S" + id);
-        fate.sayYes(QUESTIONS_UP_TO_THE_FIRST_SECTOR);
+        Dice callFaults = backstage.random("disk of S" + id);
+        callFaults.sayYes(QUESTIONS_UP_TO_THE_FIRST_SECTOR);
         crash();
-        fate.sayYes(0);
+        callFaults.sayYes(0);
     }
 
     /**

@@ -32,7 +32,7 @@ public final class Stage {
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(100);
 
     /** Longer than anything in a scenario should take. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final long seed;
     private final Audience audience;
@@ -187,10 +187,10 @@ public final class Stage {
                     backstage.runFor(Duration.ZERO); // so that no server is in the middle of something
                     return condition.getAsBoolean();
                 },
-                PATIENCE);
+                TIMEOUT);
         check();
         if (!happened) {
-            throw new ScenarioFailed("not within " + PATIENCE.toSeconds() + " s: " + what);
+            throw new ScenarioFailed("not within " + TIMEOUT.toSeconds() + " s: " + what);
         }
     }
 

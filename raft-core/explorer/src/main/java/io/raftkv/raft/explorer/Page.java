@@ -10,20 +10,20 @@ public final class Page {
 
     private static @Nullable Explorer explorer;
     private static Elections elections = Elections.WITH_PRE_VOTE;
-    private static String planted = "";
+    private static String injected = "";
 
     private Page() {}
 
     /** Whether the current run has this injected bug. The core of the page asks in each method that an injected bug changes. */
-    public static boolean isPlanted(String mistake) {
-        return planted.equals(mistake);
+    public static boolean isInjected(String bug) {
+        return injected.equals(bug);
     }
 
-    /** Begins a run and returns its first view. {@code mistake} is empty for none; {@code election} names an {@link Elections}. */
+    /** Begins a run and returns its first view. {@code bug} is empty for none; {@code election} names an {@link Elections}. */
     @JSExport
-    public static String begin(int size, String election, String mistake) {
+    public static String begin(int size, String election, String bug) {
         elections = Elections.valueOf(election);
-        planted = mistake;
+        injected = bug;
         explorer = new Explorer(size, elections);
         return explorer.see();
     }

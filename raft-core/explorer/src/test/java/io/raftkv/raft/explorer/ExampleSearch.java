@@ -16,26 +16,26 @@ final class ExampleSearch {
     public static void main(String[] arguments) throws IOException {
         long nanos = Long.parseLong(arguments[0]) * 1_000_000_000;
         int size = Integer.parseInt(arguments[1]);
-        for (Mistake mistake : Mistakes.ALL) {
+        for (Mistake bug : Mistakes.ALL) {
             boolean isWanted = arguments.length == 2;
             for (int i = 2; i < arguments.length; i++) {
-                isWanted |= arguments[i].equals(mistake.id());
+                isWanted |= arguments[i].equals(bug.id());
             }
             if (isWanted) {
-                search(mistake, size, nanos);
+                search(bug, size, nanos);
             }
         }
     }
 
-    private static void search(Mistake mistake, int size, long nanos) throws IOException {
-        RunFinder runs = ChangedCore.runs(mistake.changes());
+    private static void search(Mistake bug, int size, long nanos) throws IOException {
+        RunFinder runs = ChangedCore.runs(bug.changes());
         String shortest = "";
         long begin = System.nanoTime();
         for (long seed = 0; System.nanoTime() - begin < nanos; seed++) {
             String found = runs.find(size, seed);
             if (!found.isEmpty() && (shortest.isEmpty() || found.length() < shortest.length())) {
                 shortest = found;
-                System.out.println(mistake.id() + " " + runs.guaranteeBrokenBy(found) + ": " + found);
+                System.out.println(bug.id() + " " + runs.guaranteeBrokenBy(found) + ": " + found);
             }
         }
     }

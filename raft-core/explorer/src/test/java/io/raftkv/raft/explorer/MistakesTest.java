@@ -19,7 +19,7 @@ class MistakesTest {
 
     static List<Mistake> shown() {
         return Mistakes.ALL.stream()
-                .filter(mistake -> !mistake.example().isEmpty())
+                .filter(bug -> !bug.example().isEmpty())
                 .toList();
     }
 
@@ -30,10 +30,10 @@ class MistakesTest {
 
     @ParameterizedTest
     @MethodSource("played")
-    void exampleBreaksAGuaranteeOnlyWithTheMistake(Mistake mistake) throws IOException {
-        assertThat(ChangedCore.runs(mistake.changes()).guaranteeBrokenBy(mistake.example()))
+    void exampleBreaksAGuaranteeOnlyWithTheMistake(Mistake bug) throws IOException {
+        assertThat(ChangedCore.runs(bug.changes()).guaranteeBrokenBy(bug.example()))
                 .isNotEmpty();
-        assertThat(new RandomRuns().guaranteeBrokenBy(mistake.example())).isEmpty();
+        assertThat(new RandomRuns().guaranteeBrokenBy(bug.example())).isEmpty();
     }
 
     @Test

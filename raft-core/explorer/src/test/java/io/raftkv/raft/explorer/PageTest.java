@@ -175,16 +175,16 @@ class PageTest {
         assertThat(run()).isEqualTo("#5.t2.d1.d2.x3@3");
     }
 
-    static List<Mistake> mistakes() {
+    static List<Mistake> bugs() {
         return MistakesTest.shown();
     }
 
     @ParameterizedTest
-    @MethodSource("mistakes")
-    void brokenRuleLeadsToABrokenGuarantee(Mistake mistake) throws IOException {
-        browser.evaluate("open({size: '3', mistake: '" + mistake.id() + "', actions: []}, 0)");
+    @MethodSource("bugs")
+    void brokenRuleLeadsToABrokenGuarantee(Mistake bug) throws IOException {
+        browser.evaluate("open({size: '3', mistake: '" + bug.id() + "', actions: []}, 0)");
         assertThat(browser.text("#why h2"))
-                .isEqualToIgnoringCase(mistake.title().replaceAll(" \\(.*\\)$", ""));
+                .isEqualToIgnoringCase(bug.title().replaceAll(" \\(.*\\)$", ""));
         browser.click("[data-key=example]");
         browser.press("End", 35);
         assertThat(browser.text(".broken h2")).endsWith("is broken");

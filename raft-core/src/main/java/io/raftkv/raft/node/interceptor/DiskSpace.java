@@ -51,9 +51,9 @@ public final class DiskSpace {
     /** How often a leader without free space tries to transfer its leadership. */
     private final long handOverEveryNanos;
 
-    private boolean hadRoom = true;
+    private boolean hadSpace = true;
     private boolean lackedMajority;
-    private boolean ledWithoutRoom;
+    private boolean ledWhileFull;
     private long handOverAt;
 
     /** @param mayUseReserve whether a command is accepted while others are refused */
@@ -73,21 +73,21 @@ public final class DiskSpace {
     }
 
     /** Whether this server's own disk has free space for any write. Any thread may call it. */
-    public boolean hasRoom() {
+    public boolean hasSpace() {
         return space.hasRoomFor(neededBytes);
     }
 
     /** Whether there is free space for any write, here and on the servers that must store it too. */
     boolean takesWrites() {
-        return hasRoom() && !peers.preventWrites();
+        return hasSpace() && !peers.preventWrites();
     }
 
     /** Whether there is free space for this command of a client. */
     public boolean takes(ByteBuffer command) {
-        return takesWrites() || (hasRoomToFreeSpace() && mayUseReserve.test(command));
+        return takesWrites() || (canUseReserve() && mayUseReserve.test(command));
     }
 
-    private boolean hasRoomToFreeSpace() {
+    private boolean canUseReserve() {
         return space.hasRoomFor(neededBytes, reserveBytes / 4 * 3);
     }
 
@@ -95,7 +95,7 @@ public final class DiskSpace {
         List<LogEntry> entries = request.entries();
         return space.hasRoomFor(neededBytes, reserveBytes / 4)
                 || entries.stream().allMatch(entry -> entry.type() != EntryType.COMMAND || takes(entry.payload()))
-                || (hasRoomToFreeSpace() && hasLastWritesOfLeader(request));
+                || (canUseReserve() && hasLastWritesOfLeader(request));
     }
 
     /**
@@ -124,7 +124,7 @@ public final class DiskSpace {
             return message;
         }
         // A follower reports only its own disk. Otherwise it and its leader would echo each other's notices for ever.
-        boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
+        boolean tellsLeader = message instanceof AppendEntries && !hasSpace();
         boolean tellsFollower = message instanceof AppendEntriesResponse && leadsTermOf(message);
         if (tellsLeader || tellsFollower) {
             peers.sendNotice(message);
@@ -163,7 +163,7 @@ public final class DiskSpace {
 
     /** Why writes are refused, and what to do. */
     public String describe() {
-        return hasRoom() && peers.preventWrites() ? peers.describe() : space.describe();
+        return hasSpace() && peers.preventWrites() ? peers.describe() : space.describe();
     }
 
     /**
@@ -171,7 +171,7 @@ public final class DiskSpace {
      * thread may call it.
      */
     public String shortage() {
-        return hasRoom() ? "" : space.describe();
+        return hasSpace() ? "" : space.describe();
     }
 
     /**
@@ -182,36 +182,36 @@ public final class DiskSpace {
      * The server then keeps it for a while, because clients that free space need a stable leader.
      */
     public boolean isTimeToHandOver(long now) {
-        boolean hasRoom = hasRoom();
-        if (hadRoom && !hasRoom) {
+        boolean hasSpace = hasSpace();
+        if (hadSpace && !hasSpace) {
             handOverAt = now;
         }
-        logChanges(hasRoom);
-        boolean hasHandedOver = ledWithoutRoom && !raft.isLeader();
-        ledWithoutRoom = raft.isLeader() && !hasRoom;
+        logChanges(hasSpace);
+        boolean hasHandedOver = ledWhileFull && !raft.isLeader();
+        ledWhileFull = raft.isLeader() && !hasSpace;
         if (hasHandedOver) {
             handOverAt = now + TRIES_LEFT_OUT * handOverEveryNanos;
         }
-        boolean isTime = ledWithoutRoom && now >= handOverAt;
+        boolean isTime = ledWhileFull && now >= handOverAt;
         if (isTime) {
             handOverAt = now + handOverEveryNanos;
         }
         return isTime;
     }
 
-    private void logChanges(boolean hasRoom) {
-        boolean lacksMajority = hasRoom && raft.isLeader() && peers.preventWrites();
-        if (hadRoom && !hasRoom) {
+    private void logChanges(boolean hasSpace) {
+        boolean lacksMajority = hasSpace && raft.isLeader() && peers.preventWrites();
+        if (hadSpace && !hasSpace) {
             LOG.warn("refusing writes, except those that free space: {} server={}", describe(), self());
-        } else if (hasRoom && !hadRoom) {
+        } else if (hasSpace && !hadSpace) {
             LOG.info("disk has room again, accepting writes server={}", self());
         }
         if (lacksMajority && !lackedMajority) {
             LOG.warn("accepting only writes that free space: {} server={}", describe(), self());
-        } else if (lackedMajority && !lacksMajority && hasRoom && raft.isLeader()) {
+        } else if (lackedMajority && !lacksMajority && hasSpace && raft.isLeader()) {
             LOG.info("no longer held up by full followers, accepting writes server={}", self());
         }
-        hadRoom = hasRoom;
+        hadSpace = hasSpace;
         lackedMajority = lacksMajority;
     }
 

@@ -42,13 +42,13 @@ final class ForwardedWrites {
     private final Map<Start, Highest> highest = new HashMap<>();
 
     /** Divides the proposals of a message. Must be called for every forwarded message, even while the disk has free space. */
-    Split split(ForwardedProposals message, Predicate<ByteBuffer> hasRoom) {
+    Split split(ForwardedProposals message, Predicate<ByteBuffer> hasSpace) {
         var split = new Split(new ArrayList<>(), new ArrayList<>());
         for (Proposal proposal : message.proposals()) {
             var start = new Start(message.from(), proposal.number() >>> Proposal.RUN_BITS);
             Highest known = highest.computeIfAbsent(start, first -> new Highest());
             long count = proposal.number() & COUNT_MASK;
-            if (count > known.refused && hasRoom.test(proposal.payload())) {
+            if (count > known.refused && hasSpace.test(proposal.payload())) {
                 split.taken().add(proposal);
             } else if (count > known.seen) {
                 split.refused().add(proposal.number());

@@ -57,7 +57,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
     private final RaftMetrics metrics;
     private final Environment environment;
     private final StepObserver observer;
-    private final Runnable onRoom;
+    private final Runnable onCapacity;
     private final Loop loop;
 
     private volatile long appliedIndex;
@@ -76,7 +76,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
     private final AtomicInteger waitingReaders = new AtomicInteger();
 
     /**
-     * Accepts batches until more than {@code maxBytesAhead} bytes are waiting, and runs {@code onRoom} when it accepts
+     * Accepts batches until more than {@code maxBytesAhead} bytes are waiting, and runs {@code onCapacity} when it accepts
      * more again.
      */
     public Applier(
@@ -85,7 +85,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
             long maxBytesAhead,
             Environment environment,
             RaftMetrics metrics,
-            Runnable onRoom,
+            Runnable onCapacity,
             Consumer<Throwable> onFailure) {
         this.stateMachine = stateMachine;
         this.appliedIndex = appliedIndex;
@@ -93,7 +93,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         this.metrics = metrics;
         this.environment = environment;
         this.observer = environment.observer();
-        this.onRoom = onRoom;
+        this.onCapacity = onCapacity;
         this.loop = environment.newLoop("raft-applier", new FailStop(this, onFailure));
     }
 
@@ -101,7 +101,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         return loop;
     }
 
-    /** Whether the consensus loop may hand over another batch. If not, {@code onRoom} runs when it may. */
+    /** Whether the consensus loop may hand over another batch. If not, {@code onCapacity} runs when it may. */
     boolean takesMore() {
         if (unappliedBytes.get() <= maxBytesAhead) {
             return true;
@@ -111,7 +111,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         return unappliedBytes.get() <= maxBytesAhead;
     }
 
-    /** Runs {@code onRoom} after the next batch, even if the queue is not full. */
+    /** Runs {@code onCapacity} after the next batch, even if the queue is not full. */
     @Override
     public void reportNextBatch() {
         isAwaited = true;
@@ -236,7 +236,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         unappliedBytes.addAndGet(-bytes);
         if (isAwaited) {
             isAwaited = false;
-            onRoom.run();
+            onCapacity.run();
         }
     }
 

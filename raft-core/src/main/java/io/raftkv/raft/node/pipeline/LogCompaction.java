@@ -26,7 +26,7 @@ record LogCompaction(RaftNodeConfig config, Raft raft, RaftStorage storage, Disk
         long bytes = storage.logSize().bytes();
         long maxBytes = config.snapshots().maxHeldLogBytes();
         var followers =
-                !space.hasRoom() ? Followers.KEEP_NOTHING : bytes <= maxBytes ? Followers.HOLD : Followers.LET_GO;
+                !space.hasSpace() ? Followers.KEEP_NOTHING : bytes <= maxBytes ? Followers.HOLD : Followers.LET_GO;
         step.accept(new Input.StatePersisted(persistedIndex, followers));
         long first = raft.log().firstIndex();
         if (first > formerFirst && first > neededFrom) {

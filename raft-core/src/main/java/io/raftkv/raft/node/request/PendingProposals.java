@@ -145,9 +145,9 @@ final class PendingProposals<R> {
 
     /**
      * The proposal was refused, so it is in no log and never will be. It waits for another leader, or fails with
-     * {@code noRoom} if the leader has no capacity for it.
+     * {@code noSpace} if the leader has no capacity for it.
      */
-    void refuse(long number, Refusal refusal, long now, Function<ByteBuffer, RaftException> noRoom) {
+    void refuse(long number, Refusal refusal, long now, Function<ByteBuffer, RaftException> noSpace) {
         Pending<R> refused = handed.remove(number);
         if (refused == null) {
             return;
@@ -157,7 +157,7 @@ final class PendingProposals<R> {
                 held.add(refused);
                 retryAt = now + retryNanos;
             }
-            case TOO_MANY_UNCOMMITTED -> fail(refused, noRoom.apply(refused.payload()));
+            case TOO_MANY_UNCOMMITTED -> fail(refused, noSpace.apply(refused.payload()));
             case CHANGE_IN_PROGRESS, LEADER_NOT_READY, QUORUM_WOULD_BE_LOST, LEARNER_NOT_READY, IMPOSSIBLE_CHANGE ->
                 throw new IllegalArgumentException(refusal + " applies only to membership changes");
         }

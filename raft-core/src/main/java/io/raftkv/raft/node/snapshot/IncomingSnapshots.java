@@ -49,7 +49,7 @@ final class IncomingSnapshots {
     private final FreeSpace space;
     private final Transport transport;
     private final SnapshotLoop.Listener listener;
-    private final long patienceNanos;
+    private final long timeoutNanos;
 
     private @Nullable Incoming incoming;
     private Inbox inbox = Inbox.OPEN;
@@ -65,7 +65,7 @@ final class IncomingSnapshots {
         this.space = space;
         this.transport = transport;
         this.listener = listener;
-        this.patienceNanos = OutgoingSnapshots.keptNanos(config);
+        this.timeoutNanos = OutgoingSnapshots.keptNanos(config);
     }
 
     /** Another server offers a snapshot. */
@@ -97,7 +97,7 @@ final class IncomingSnapshots {
                 // one.
                 current = new Incoming(offer, stateMachine.receive(offer.manifest()));
                 incoming = current;
-                requireRoomFor(current.missingBytes());
+                requireSpaceFor(current.missingBytes());
             } catch (StorageException.NoSpace full) {
                 declineForSpace(offer, full);
                 return;
@@ -122,7 +122,7 @@ final class IncomingSnapshots {
         transport.send(new SnapshotPart.Declined(offer.to(), offer.from(), offer.snapshotId(), reason));
     }
 
-    private void requireRoomFor(long bytes) {
+    private void requireSpaceFor(long bytes) {
         if (!space.hasRoomForSnapshot(bytes)) {
             throw new StorageException.NoSpace(space.describe());
         }
@@ -148,7 +148,7 @@ final class IncomingSnapshots {
                 && SnapshotPart.Chunk.checksumOf(chunk.data()) == chunk.checksum();
         if (fits) {
             try {
-                requireRoomFor(current.missingBytes()); // something else may have filled the disk since the offer
+                requireSpaceFor(current.missingBytes()); // something else may have filled the disk since the offer
                 receiver.write(chunk.data().duplicate());
             } catch (StorageException.NoSpace full) {
                 declineForSpace(current.offer(), full);
@@ -181,8 +181,8 @@ final class IncomingSnapshots {
         if (inbox != Inbox.OPEN || incoming == null) {
             return LoopBody.WHEN_WOKEN;
         }
-        if (now - heardAt < patienceNanos) {
-            return heardAt + patienceNanos;
+        if (now - heardAt < timeoutNanos) {
+            return heardAt + timeoutNanos;
         }
         close();
         return LoopBody.WHEN_WOKEN;

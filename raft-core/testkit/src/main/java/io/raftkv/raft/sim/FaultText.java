@@ -104,8 +104,8 @@ final class FaultText {
                         readNumber(
                                 words.next(),
                                 PARTS_PER_MILLION,
-                                -SimulatedClock.MOST_LOST,
-                                SimulatedClock.MOST_GAINED));
+                                -SimulatedClock.MAX_LOST,
+                                SimulatedClock.MAX_GAINED));
             case "clock-jump" -> new Fault.ClockJump(words.nextTarget(), readDuration(words.next()));
             case "clock-freeze" -> new Fault.ClockFreeze(words.nextTarget());
             case "clock-strobe" ->

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the three servers of a {@link CrashDrill}, from a start on. Its state is a list of numbers. Its limits are so small
+ * One of the three servers of a {@link CrashScenario}, from a start on. Its state is a list of numbers. Its limits are so small
  * that a few commands fill a segment of the log or a file of the journal.
  */
 final class ListServer {

@@ -16,8 +16,8 @@ public final class SimulatedClock {
     static final long NEVER = Long.MAX_VALUE;
 
     private static final long MILLION = 1_000_000;
-    static final long MOST_LOST = 900_000;
-    static final long MOST_GAINED = 10 * MILLION;
+    static final long MAX_LOST = 900_000;
+    static final long MAX_GAINED = 10 * MILLION;
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -99,9 +99,9 @@ public final class SimulatedClock {
      *     000
      */
     public void drift(long partsPerMillion) {
-        if (partsPerMillion < -MOST_LOST || partsPerMillion > MOST_GAINED) {
+        if (partsPerMillion < -MAX_LOST || partsPerMillion > MAX_GAINED) {
             throw new IllegalArgumentException("a clock cannot drift by " + partsPerMillion
-                    + " parts per million: must be from -" + MOST_LOST + " to " + MOST_GAINED);
+                    + " parts per million: must be from -" + MAX_LOST + " to " + MAX_GAINED);
         }
         change(beneathAt(simulation.now()), MILLION + partsPerMillion);
     }

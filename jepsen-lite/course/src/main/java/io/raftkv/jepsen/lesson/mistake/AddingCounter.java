@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Like {@link io.raftkv.jepsen.lesson.crdt.GrowingCounter}, but with a mistake.
+ * Like {@link io.raftkv.jepsen.lesson.crdt.GrowingCounter}, but with a bug.
  *
  * @param additions by name of the replica
  */

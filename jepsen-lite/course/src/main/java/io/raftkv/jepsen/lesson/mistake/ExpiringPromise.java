@@ -7,7 +7,7 @@ import io.raftkv.jepsen.lesson.transaction.Participant;
 import io.raftkv.jepsen.workload.Store;
 import java.util.concurrent.CompletableFuture;
 
-/** A participant that is never locked for long, which is a mistake. */
+/** A participant that is never locked for long, which is a bug. */
 public final class ExpiringPromise extends Participant {
 
     private static final long SECONDS = 2;

@@ -4,7 +4,7 @@ import io.raftkv.jepsen.lesson.clock.StampingClock;
 import io.raftkv.jepsen.lesson.clock.Timestamp;
 import java.util.function.LongSupplier;
 
-/** Like {@link io.raftkv.jepsen.lesson.clock.HybridClock}, but with a mistake. */
+/** Like {@link io.raftkv.jepsen.lesson.clock.HybridClock}, but with a bug. */
 public final class ForgetfulHybridClock implements StampingClock {
 
     private final LongSupplier millis;

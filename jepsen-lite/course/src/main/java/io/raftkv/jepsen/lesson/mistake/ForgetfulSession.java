@@ -2,7 +2,7 @@ package io.raftkv.jepsen.lesson.mistake;
 
 import io.raftkv.jepsen.lesson.session.ReadSession;
 
-/** Like {@link io.raftkv.jepsen.lesson.session.LatestSeen}, but with a mistake. */
+/** Like {@link io.raftkv.jepsen.lesson.session.LatestSeen}, but with a bug. */
 public final class ForgetfulSession implements ReadSession {
 
     private long seen;

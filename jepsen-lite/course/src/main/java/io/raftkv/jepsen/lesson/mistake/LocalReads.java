@@ -12,7 +12,7 @@ import io.raftkv.jepsen.workload.Store;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A server that answers all reads at once, which is a mistake.
+ * A server that answers all reads at once, which is a bug.
  *
  * @param server handles the requests
  */

@@ -8,7 +8,7 @@ import io.raftkv.jepsen.lesson.delivery.Delivery;
 import io.raftkv.server.kv.SessionTicket;
 import java.util.List;
 
-/** Like {@link io.raftkv.jepsen.lesson.delivery.ExactlyOnce}, but with a mistake. */
+/** Like {@link io.raftkv.jepsen.lesson.delivery.ExactlyOnce}, but with a bug. */
 public final class RenumberedWrites implements Delivery {
 
     private final long session;

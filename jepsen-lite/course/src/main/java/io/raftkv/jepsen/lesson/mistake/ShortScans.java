@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /**
- * Like {@link ByRange}, but with a mistake.
+ * Like {@link ByRange}, but with a bug.
  *
  * @param firstKeys the partitions by their lowest keys, the first of which is empty
  */

@@ -1,5 +1,5 @@
 /**
- * Classes with one deliberate mistake each, for the reader of a lesson to find. The line is marked in the source, but not
+ * Classes with one deliberate bug each, for the reader of a lesson to find. The line is marked in the source, but not
  * where the lesson shows it.
  */
 @Internal

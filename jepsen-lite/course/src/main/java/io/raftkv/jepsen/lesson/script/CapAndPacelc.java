@@ -130,7 +130,7 @@ public final class CapAndPacelc implements Lesson {
     public void play(Stage stage) {
         latency(stage.scene("Else: latency or consistency"));
         availability(stage.scene("Partition: availability or consistency"));
-        mistake(stage.scene("Find the mistake"));
+        bug(stage.scene("Find the mistake"));
     }
 
     private static void latency(Scene scene) {
@@ -184,7 +184,7 @@ public final class CapAndPacelc implements Lesson {
                 : servers.size() == latencies.size() ? "everywhere" : "at " + String.join(" and ", servers);
     }
 
-    private static void mistake(Scene scene) {
+    private static void bug(Scene scene) {
         World world = World.open(scene, new Build() {
             @Override
             public Store frontEnd(Store usual, MvccStore store) {

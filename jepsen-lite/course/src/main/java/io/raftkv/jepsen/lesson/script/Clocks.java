@@ -59,7 +59,7 @@ public final class Clocks implements Lesson {
         logical(stage.scene("Timestamps of logical clocks"));
         vector(stage.scene("Vector clocks"));
         hybrid(stage.scene("Timestamps of hybrid clocks"));
-        mistake(stage.scene("Find the mistake"));
+        bug(stage.scene("Find the mistake"));
     }
 
     private static void physical(Scene scene) {
@@ -141,7 +141,7 @@ public final class Clocks implements Lesson {
         judge(scene);
     }
 
-    private static void mistake(Scene scene) {
+    private static void bug(Scene scene) {
         scene.say("The same writes with another hybrid clock.");
         correct(scene, ForgetfulHybridClock::new);
         judge(scene);

@@ -56,7 +56,7 @@ public final class ExactlyOnceDelivery implements Lesson {
         atLeastOnce(stage.scene("At least once: repeat the request until there is an answer"));
         exactlyOnce(stage.scene("Exactly once: number the requests"));
         idempotent(stage.scene("Idempotent: name the result, not the action"));
-        mistake(stage.scene("Find the mistake"));
+        bug(stage.scene("Find the mistake"));
     }
 
     private static void atMostOnce(Scene scene) {
@@ -131,7 +131,7 @@ public final class ExactlyOnceDelivery implements Lesson {
                 "Repeating this request is safe without a session, because the name tells the store what is already there.");
     }
 
-    private static void mistake(Scene scene) {
+    private static void bug(Scene scene) {
         StoreCluster cluster = scene.cluster(3);
         Client emil = scene.client("Emil");
         scene.say("Another client numbers its requests, too. Again the answer of S1 gets lost.");

@@ -54,7 +54,7 @@ public final class MergeOrAgree implements Lesson {
         agree(stage.scene("A counter that is replicated by consensus"));
         merge(stage.scene("A counter that is merged"));
         mergeSets(stage.scene("A shopping cart that is merged"));
-        mistake(stage.scene("Find the mistake"));
+        bug(stage.scene("Find the mistake"));
     }
 
     private static void agree(Scene scene) {
@@ -186,7 +186,7 @@ public final class MergeOrAgree implements Lesson {
         client.operation("read", "cart", null, () -> Reply.atOnce(site.value().elements()), List::copyOf);
     }
 
-    private static void mistake(Scene scene) {
+    private static void bug(Scene scene) {
         scene.say("The same clicks and messages with another counter.");
         List<CrdtReplica<AddingCounter>> sites = sites(scene, AddingCounter.ZERO);
         Client users = scene.hiddenClient("Users");

@@ -73,7 +73,7 @@ public final class Partitioning implements Lesson {
         hotKey(stage.scene("A hot key"));
         move(stage.scene("A partition moves while Anna writes"));
         routing(stage.scene("How a request finds its way"));
-        mistake(stage.scene("Find the mistake"));
+        bug(stage.scene("Find the mistake"));
     }
 
     private static PartitionedClient anna(Scene scene, Partitioner partitioner) {
@@ -253,7 +253,7 @@ public final class Partitioning implements Lesson {
         return List.of(name, latency.toMillis() + " ms");
     }
 
-    private static void mistake(Scene scene) {
+    private static void bug(Scene scene) {
         var anna = anna(scene, new ShortScans(FIRST_KEYS));
         scene.say("The keys are divided by range again, but Anna's client has another version of the code. She writes"
                 + " days 10 and 11, and reads them.");

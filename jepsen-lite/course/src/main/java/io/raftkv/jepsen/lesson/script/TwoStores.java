@@ -92,7 +92,7 @@ public final class TwoStores implements Lesson {
         coordinatorCrashes(stage.scene("Two-phase commit with a coordinator that crashes"));
         sagaIsInterrupted(stage.scene("A saga with a coordinator that crashes"));
         sagaIsRefused(stage.scene("A saga whose second step is refused"));
-        mistake(stage.scene("Find the mistake"));
+        bug(stage.scene("Find the mistake"));
     }
 
     private static List<Participant> participants(Bank bank) {
@@ -156,7 +156,7 @@ public final class TwoStores implements Lesson {
         scene.say("The first step was committed and cannot be undone. A third step compensates for it.");
     }
 
-    private static void mistake(Scene scene) {
+    private static void bug(Scene scene) {
         Bank bank = Bank.open(scene);
         var coordinator = new Coordinator(bank.coordinator);
         List<Participant> participants =

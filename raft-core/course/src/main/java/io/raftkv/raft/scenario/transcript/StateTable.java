@@ -71,10 +71,10 @@ final class StateTable {
 
     private long firstShown(long lowest, long last) {
         long index = last + 1;
-        int room = LOG_WIDTH;
-        while (index > lowest && room >= width(index - 1)) {
+        int freeColumns = LOG_WIDTH;
+        while (index > lowest && freeColumns >= width(index - 1)) {
             index--;
-            room -= width(index);
+            freeColumns -= width(index);
         }
         return index;
     }

@@ -124,8 +124,8 @@ public final class Course {
         return Exercise.of(name, List.of(), exam);
     }
 
-    private static Exercise find(String name, Mistake mistake, Exam exam) {
-        return Exercise.of(name, mistake.changes(), exam);
+    private static Exercise find(String name, Mistake bug, Exam exam) {
+        return Exercise.of(name, bug.changes(), exam);
     }
 
     /**

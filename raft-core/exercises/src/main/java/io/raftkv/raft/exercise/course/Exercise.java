@@ -105,12 +105,12 @@ public record Exercise(
         if (!isBugHunt()) {
             return tasks.stream().map(project::methodOf).toList();
         }
-        Core planted = project.with(bug);
+        Core injected = project.with(bug);
         return bug.stream()
                 .map(Core::typeOf)
                 .distinct()
                 .flatMap(type -> project.methods(type).stream())
-                .filter(method -> !planted.hasSame(method))
+                .filter(method -> !injected.hasSame(method))
                 .toList();
     }
 }

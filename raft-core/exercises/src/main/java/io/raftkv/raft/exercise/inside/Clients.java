@@ -100,7 +100,7 @@ final class Clients {
                 applied.putIfAbsent(write.write(), write);
                 if (waiting.remove(write.write(), server.id())) {
                     acknowledged.add(write);
-                    Camera.happened(server.id(), "tells its client that " + write.write() + " is stored");
+                    TraceRecorder.happened(server.id(), "tells its client that " + write.write() + " is stored");
                 }
             }
         }

@@ -45,7 +45,7 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public List<String> changedStaticFields() {
-        Camera.beginTrial(); // which looks at them once more
+        TraceRecorder.beginTrial(); // which looks at them once more
         return StaticFields.changed();
     }
 
@@ -56,15 +56,15 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Film film(Trial trial, List<Step> lead) {
-        var take = new Take(lead);
-        if (Camera.film(take, () -> run(trial, event -> narrate(event, take))).isEmpty()) {
+        var take = new TrialTrace(lead);
+        if (TraceRecorder.film(take, () -> run(trial, event -> narrate(event, take))).isEmpty()) {
             take.passed();
         }
         return take;
     }
 
     private static Optional<Failure> run(Trial trial, Audience audience) {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         try {
             switch (trial) {
                 case Trial.Test test -> test(test);
@@ -83,7 +83,7 @@ public final class CoreExaminer implements Examiner {
 
     private static Failure failure(Trial trial, Throwable thrown) {
         Failure plain = classify(trial, thrown);
-        return new Failure(plain.trial(), plain.symptom(), plain.guarantee(), plain.what() + Camera.noteOnBoxes());
+        return new Failure(plain.trial(), plain.symptom(), plain.guarantee(), plain.what() + TraceRecorder.noteOnBoxes());
     }
 
     private static Failure classify(Trial trial, Throwable thrown) {
@@ -105,11 +105,11 @@ public final class CoreExaminer implements Examiner {
             case LinkageError ignored
             when thrown.getCause() == null || thrown instanceof NoClassDefFoundError ->
                 "the judge needs a part of the core that was removed or has another signature; restore " + message;
-            default -> "a server stops: " + Camera.describe(thrown);
+            default -> "a server stops: " + TraceRecorder.describe(thrown);
         };
         Symptom symptom = switch (thrown) {
             case AssertionError ignored -> UNSAFE.matcher(message).find() ? Symptom.UNSAFE_STEP : Symptom.FALSE_CLAIM;
-            case Camera.Crash ignored -> Symptom.CRASH;
+            case TraceRecorder.Crash ignored -> Symptom.CRASH;
             case IllegalStateException ignored -> Symptom.FAILED_CHECK;
             default -> Symptom.CRASH;
         };
@@ -136,7 +136,7 @@ public final class CoreExaminer implements Examiner {
     }
 
     /** Adds what a scenario knows besides the steps. */
-    private static void narrate(Event event, Take take) {
+    private static void narrate(Event event, TrialTrace take) {
         switch (event) {
             case Event.Cast(var servers) when servers.isEmpty() -> take.beginAnotherRun();
             case Event.Cast(var servers) -> take.note(recording -> recording.servers(servers));
@@ -163,7 +163,7 @@ public final class CoreExaminer implements Examiner {
         } catch (IllegalArgumentException impossible) {
             if (Stream.of(impossible.getStackTrace())
                     .anyMatch(frame -> frame.getClassName().equals(Raft.class.getName()))) {
-                throw new Camera.Crash(Camera.describe(impossible)); // at a restart, which no guard watches
+                throw new TraceRecorder.Crash(TraceRecorder.describe(impossible)); // at a restart, which no guard watches
             }
             return false;
         }
@@ -171,12 +171,12 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> search(Search search, boolean hasPreVote) {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         try {
             return searchStates(search, hasPreVote);
         } catch (RuntimeException | Error atAStart) { // no guard watches a constructor or a static initializer
             return Optional.of(
-                    new Failure(Optional.empty(), Symptom.CRASH, "", "a server stops: " + Camera.describe(atAStart)));
+                    new Failure(Optional.empty(), Symptom.CRASH, "", "a server stops: " + TraceRecorder.describe(atAStart)));
         }
     }
 
@@ -200,7 +200,7 @@ public final class CoreExaminer implements Examiner {
         Supplier<Run> newRun = () -> new Run(size, elections(hasPreVote), step -> {});
         var random = new SplittableRandom(seed);
         var actions = new ArrayList<Action>();
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         try {
             Run run = newRun.get();
             for (int i = 0; i < ACTIONS_IN_RANDOM_RUN; i++) {
@@ -218,7 +218,7 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> findWrongAnswer(boolean hasPreVote) {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         return scriptsForWrongAnswers()
                 .flatMap(script -> play(script, hasPreVote, GuaranteeBroken.class::isInstance).stream())
                 .findFirst();
@@ -228,7 +228,7 @@ public final class CoreExaminer implements Examiner {
     public Optional<Failure> findWrongAnswerOrStop(boolean hasPreVote) {
         return scriptsForWrongAnswers()
                 .flatMap(script -> {
-                    Camera.beginTrial();
+                    TraceRecorder.beginTrial();
                     return play(script, hasPreVote, IllegalStateException.class::isInstance).stream();
                 })
                 .findFirst();
@@ -241,7 +241,7 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> findOutage(boolean hasPreVote) {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         return FaultScripts.FOR_OUTAGES.stream()
                 .flatMap(script -> play(script, hasPreVote, thrown -> true).stream())
                 .findFirst();
@@ -270,7 +270,7 @@ public final class CoreExaminer implements Examiner {
         if (!(failure instanceof IllegalStateException) || actions.isEmpty()) {
             return actions; // Shortening knows only failed checks
         }
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         try {
             return Shortening.of(newRun, actions);
         } catch (RuntimeException | Error otherBug) {

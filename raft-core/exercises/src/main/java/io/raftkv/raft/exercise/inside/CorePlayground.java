@@ -17,10 +17,10 @@ public final class CorePlayground implements Playground {
 
     @Override
     public String act(Run run, String action) {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         Explorer explorer = last != null && last.run().equals(run) ? last.explorer() : replay(run);
         last = null;
-        String view = action.isEmpty() ? explorer.see() : Camera.printing(() -> explorer.act(action));
+        String view = action.isEmpty() ? explorer.see() : TraceRecorder.printing(() -> explorer.act(action));
         String actions = run.actions().isEmpty() ? action : run.actions() + "." + action;
         last = new Last(new Run(run.size(), run.elections(), actions), explorer);
         return view;
@@ -36,7 +36,7 @@ public final class CorePlayground implements Playground {
 
     @Override
     public String shorten(Run run) {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         return Explorer.shorten(run.size(), Elections.valueOf(run.elections()), run.actions());
     }
 
@@ -47,7 +47,7 @@ public final class CorePlayground implements Playground {
 
     @Override
     public Map<String, String> recordedLessons() {
-        Camera.beginTrial();
+        TraceRecorder.beginTrial();
         return RecordedLessons.texts(failed -> {});
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the static fields in which a student's core keeps state. Such a core behaves differently in the judge and in
- * separate processes, so its trials prove nothing. Like {@link Camera}, this class exists once for each examiner.
+ * separate processes, so its trials prove nothing. Like {@link TraceRecorder}, this class exists once for each examiner.
  */
 @Internal
 public final class StaticFields {

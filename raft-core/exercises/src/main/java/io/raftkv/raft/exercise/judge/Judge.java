@@ -24,8 +24,8 @@ public final class Judge {
 
     /** Runs that break well-known wrong cores. The paper's Figure 8, for one, is too long for a search of a few seconds. */
     static final List<Trial> KNOWN_RUNS = Mistakes.ALL.stream()
-            .filter(mistake -> !mistake.example().isEmpty())
-            .<Trial>map(mistake -> new Trial.Run(mistake.example(), true))
+            .filter(bug -> !bug.example().isEmpty())
+            .<Trial>map(bug -> new Trial.Run(bug.example(), true))
             .toList();
 
     /** A part of the check. It reports its progress, and returns the first failure. */

@@ -27,17 +27,17 @@ import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * Rewrites class files so that they report to {@code inside.Camera}. Tests, scenarios and searches are thus recorded in
+ * Rewrites class files so that they report to {@code inside.TraceRecorder}. Tests, scenarios and searches are thus recorded in
  * the same way, and neither they nor the student's code need to know about it.
  */
 final class Probes {
 
-    private static final String CAMERA = "io/raftkv/raft/exercise/inside/Camera";
+    private static final String TRACE_RECORDER = "io/raftkv/raft/exercise/inside/TraceRecorder";
     private static final String STATIC_FIELDS = "io/raftkv/raft/exercise/inside/StaticFields";
     private static final String RAFT = "io/raftkv/raft/core/Raft";
     private static final String SERVER = "io/raftkv/raft/world/ModelServer";
 
-    /** Calls that go through {@code Camera}, which has a static method of the same name for each. */
+    /** Calls that go through {@code TraceRecorder}, which has a static method of the same name for each. */
     private static final List<String> WATCHED =
             List.of(RAFT + ".step", RAFT + ".replicate", SERVER + ".crash", SERVER + ".slowDown");
 
@@ -63,7 +63,7 @@ final class Probes {
         return write(type);
     }
 
-    /** The same class of a student's core, which also reports its lines, boxes and static fields, and prints to {@code Camera}. */
+    /** The same class of a student's core, which also reports its lines, boxes and static fields, and prints to {@code TraceRecorder}. */
     static byte[] onEachLine(byte[] classFile) {
         ClassNode type = read(classFile);
         String file = type.sourceFile.replace(".java", "");
@@ -114,12 +114,12 @@ final class Probes {
             }
             String name = call.owner + "." + call.name;
             if (WATCHED.contains(name)) {
-                code.set(call, camera(call.name, "(L" + call.owner + ";" + call.desc.substring(1)));
+                code.set(call, recorder(call.name, "(L" + call.owner + ";" + call.desc.substring(1)));
             } else if (name.equals(RAFT + ".<init>")) {
-                code.insert(call, camera("started", "(L" + RAFT + ";)V"));
+                code.insert(call, recorder("started", "(L" + RAFT + ";)V"));
                 code.insert(call, new InsnNode(Opcodes.DUP));
             } else if (name.equals(RAFT + ".newElectionDeadline")) {
-                code.insert(call, camera("drawn", "(J)J"));
+                code.insert(call, recorder("drawn", "(J)J"));
             }
         }
     }
@@ -145,21 +145,21 @@ final class Probes {
                 boolean closesLoop = node instanceof JumpInsnNode jump && passed.contains(jump.label);
                 if (isCatch) {
                     code.insertBefore(node, new InsnNode(Opcodes.DUP));
-                    code.insertBefore(node, camera("caught", "(Ljava/lang/Throwable;)V"));
+                    code.insertBefore(node, recorder("caught", "(Ljava/lang/Throwable;)V"));
                 }
                 if (isNewLine || closesLoop) {
                     code.insertBefore(node, new LdcInsnNode(file));
                     code.insertBefore(node, new LdcInsnNode(line));
-                    code.insertBefore(node, camera("line", "(Ljava/lang/String;I)V"));
+                    code.insertBefore(node, recorder("line", "(Ljava/lang/String;I)V"));
                 }
                 isNewLine = false;
                 isCatch = false;
                 if (node instanceof FieldInsnNode field
                         && field.owner.equals("java/lang/System")
                         && field.desc.equals("Ljava/io/PrintStream;")) {
-                    code.set(field, camera("out", "()Ljava/io/PrintStream;"));
+                    code.set(field, recorder("out", "()Ljava/io/PrintStream;"));
                 } else if (node instanceof MethodInsnNode call && "printStackTrace()V".equals(call.name + call.desc)) {
-                    code.insertBefore(call, camera("out", "()Ljava/io/PrintStream;"));
+                    code.insertBefore(call, recorder("out", "()Ljava/io/PrintStream;"));
                     call.desc = "(Ljava/io/PrintStream;)V";
                 }
             }
@@ -175,10 +175,10 @@ final class Probes {
                 line = number.line;
             } else if (node instanceof MethodInsnNode call
                     && (call.owner + "." + call.name + call.desc).startsWith("java/lang/Long.valueOf(J)")) {
-                code.set(call, camera("box", call.desc));
+                code.set(call, recorder("box", call.desc));
             } else if (node.getOpcode() == Opcodes.IF_ACMPEQ || node.getOpcode() == Opcodes.IF_ACMPNE) {
                 code.insertBefore(node, new InsnNode(Opcodes.DUP2));
-                code.insertBefore(node, camera("compared", "(Ljava/lang/Object;Ljava/lang/Object;)V"));
+                code.insertBefore(node, recorder("compared", "(Ljava/lang/Object;Ljava/lang/Object;)V"));
             } else if (node instanceof FieldInsnNode field && field.getOpcode() == Opcodes.PUTSTATIC) {
                 var name = new LdcInsnNode(file + ":" + line + ": the static field " + field.name);
                 if (!method.name.equals("<clinit>")) {
@@ -202,8 +202,8 @@ final class Probes {
         }
     }
 
-    private static MethodInsnNode camera(String method, String descriptor) {
-        return new MethodInsnNode(Opcodes.INVOKESTATIC, CAMERA, method, descriptor);
+    private static MethodInsnNode recorder(String method, String descriptor) {
+        return new MethodInsnNode(Opcodes.INVOKESTATIC, TRACE_RECORDER, method, descriptor);
     }
 
     private static ClassNode read(byte[] classFile) {

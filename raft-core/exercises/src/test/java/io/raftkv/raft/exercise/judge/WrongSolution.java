@@ -384,8 +384,8 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
     }
 
     private static WrongSolution of(
-            String exercise, String misunderstanding, String method, String rule, Mistake mistake) {
-        return new WrongSolution(exercise, misunderstanding, method, rule, mistake.changes());
+            String exercise, String misunderstanding, String method, String rule, Mistake bug) {
+        return new WrongSolution(exercise, misunderstanding, method, rule, bug.changes());
     }
 
     private static WrongSolution ofSessions(

@@ -48,10 +48,10 @@ public final class PageBuild {
 
     String page(Map<String, String> recordings) throws IOException {
         var code = code();
-        List<Mistake> mistakes = plantable(Mistakes.ALL.stream()
-                .filter(mistake -> !mistake.example().isEmpty())
+        List<Mistake> bugs = plantable(Mistakes.ALL.stream()
+                .filter(bug -> !bug.example().isEmpty())
                 .toList());
-        var changes = new ArrayList<>(PlantedCore.changes(project, mistakes));
+        var changes = new ArrayList<>(MutantCore.changes(project, bugs));
         if (FOR_BROWSERS.source(project).contains(FOR_BROWSERS.oldText())) {
             changes.add(FOR_BROWSERS);
         }
@@ -65,22 +65,22 @@ public final class PageBuild {
                     ScenarioRecording.of(Catalogue.scenarios().getFirst(), 1, failure -> {}),
                     new ExplorerPage.Code(code.whose() + ", which browsers cannot run", code.sources()));
         }
-        return ExplorerPage.of(core, mistakes.stream().map(PageBuild::view).toList(), recordings, code);
+        return ExplorerPage.of(core, bugs.stream().map(PageBuild::view).toList(), recordings, code);
     }
 
     /** The bugs that can be injected into the core as it is now. */
-    List<Mistake> plantable(List<Mistake> mistakes) throws IOException {
+    List<Mistake> plantable(List<Mistake> bugs) throws IOException {
         try {
-            var unused = new ChangedClasses(project, PlantedCore.changes(project, mistakes));
-            return mistakes;
+            var unused = new ChangedClasses(project, MutantCore.changes(project, bugs));
+            return bugs;
         } catch (IllegalStateException e) {
-            if (mistakes.size() == 1) {
-                System.err.println("explorer: the mistake "
-                        + mistakes.getFirst().id() + " does not fit this core and is left out");
+            if (bugs.size() == 1) {
+                System.err.println("explorer: the injected bug "
+                        + bugs.getFirst().id() + " does not fit this core and is left out");
                 return List.of();
             }
-            var fitting = new ArrayList<>(plantable(mistakes.subList(0, mistakes.size() / 2)));
-            fitting.addAll(plantable(mistakes.subList(mistakes.size() / 2, mistakes.size())));
+            var fitting = new ArrayList<>(plantable(bugs.subList(0, bugs.size() / 2)));
+            fitting.addAll(plantable(bugs.subList(bugs.size() / 2, bugs.size())));
             return fitting;
         }
     }
@@ -106,16 +106,16 @@ public final class PageBuild {
         }
     }
 
-    private static Map<String, Object> view(Mistake mistake) {
+    private static Map<String, Object> view(Mistake bug) {
         return Map.of(
                 "id",
-                mistake.id(),
+                bug.id(),
                 "title",
-                mistake.title(),
+                bug.title(),
                 "example",
-                mistake.example(),
+                bug.example(),
                 "changes",
-                mistake.changes().stream()
+                bug.changes().stream()
                         .map(change -> Map.of(
                                 "type", simpleName(change.type()),
                                 "correct", change.oldText(),

@@ -28,21 +28,21 @@ class PageBuildTest {
     void pageHasTheCoreWithEveryMistakeThatHasAnExample() throws IOException {
         String page = build.page(Map.of());
         assertThat(Mistakes.ALL)
-                .filteredOn(mistake -> !mistake.example().isEmpty())
-                .allMatch(mistake -> page.contains("\"id\":\"" + mistake.id() + "\""));
+                .filteredOn(bug -> !bug.example().isEmpty())
+                .allMatch(bug -> page.contains("\"id\":\"" + bug.id() + "\""));
     }
 
     @Test
     void mistakesThatDoNotFitAChangedCoreAreLeftOut() throws IOException {
-        var mistakes = List.of(
-                mistake("no such text", ""),
+        var bugs = List.of(
+                bug("no such text", ""),
                 Mistakes.OLD_TERM_COMMIT,
-                mistake("leader = sender;", "noSuchField = sender;"),
-                mistake("private long leader;", "private long leader = 1;"));
-        assertThat(build.plantable(mistakes)).containsExactly(Mistakes.OLD_TERM_COMMIT);
+                bug("leader = sender;", "noSuchField = sender;"),
+                bug("private long leader;", "private long leader = 1;"));
+        assertThat(build.plantable(bugs)).containsExactly(Mistakes.OLD_TERM_COMMIT);
     }
 
-    private static Mistake mistake(String correct, String wrong) {
+    private static Mistake bug(String correct, String wrong) {
         return new Mistake("unfit", "", List.of(Replacement.ofCore("core.Follower", correct, wrong)), "");
     }
 }

@@ -1,0 +1,123 @@
+package io.raftkv.server.maintenance;
+
+import io.raftkv.raft.tls.Identity;
+import io.raftkv.raft.tls.PemFile;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.server.config.ClientSecurity;
+import io.raftkv.server.config.Flag;
+import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.TlsFlags;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The files that secure one port of this server. Each method reads them again, because they may have been renewed.
+ *
+ * @param port {@code client} or {@code peer}
+ */
+record TlsFiles(
+        String port, PemFile file, PemFile privateKey, Optional<PemFile> caCertificates, Optional<PemFile> revoked) {
+
+    private static final String CLIENT = "client";
+    private static final String PEER = "peer";
+
+    /** The TLS files of each port that is configured with such files. */
+    static List<TlsFiles> of(ServerConfig config) {
+        var all = new ArrayList<TlsFiles>();
+        switch (config.clientSecurity()) {
+            case ClientSecurity.Tls tls ->
+                all.add(new TlsFiles(
+                        CLIENT,
+                        pem(TlsFlags.CERT_FILE, tls.certificate()),
+                        pem(TlsFlags.KEY_FILE, tls.privateKey()),
+                        tls.clients().map(clients -> new PemFile("--trusted-ca-file", clients.trustedCa())),
+                        tls.clients()
+                                .flatMap(ClientSecurity.AcceptedClients::revoked)
+                                .map(list -> new PemFile("--client-crl-file", list))));
+            case ClientSecurity.Generated ignored ->
+                all.add(new TlsFiles(
+                        CLIENT,
+                        pem(TlsFlags.AUTO_TLS, ClientSecurity.Generated.certificate(config.dataDir())),
+                        pem(TlsFlags.AUTO_TLS, ClientSecurity.Generated.privateKey(config.dataDir())),
+                        Optional.empty(),
+                        Optional.empty()));
+            case ClientSecurity.Plaintext ignored -> {
+                // There is no certificate.
+            }
+        }
+        if (config.peerSecurity() instanceof PeerSecurity.Tls tls) {
+            all.add(new TlsFiles(
+                    PEER,
+                    pem(TlsFlags.PEER_CERT_FILE, tls.certificate()),
+                    pem(TlsFlags.PEER_KEY_FILE, tls.privateKey()),
+                    Optional.of(new PemFile("--peer-trusted-ca-file", tls.trustedCa())),
+                    Optional.empty()));
+        }
+        return all;
+    }
+
+    private static PemFile pem(Flag flag, Path path) {
+        return new PemFile(flag.name(), path);
+    }
+
+    /**
+     * The certificate, followed by those of its CAs that these files have, up to the first that is trusted.
+     *
+     * @throws IllegalArgumentException if the certificate or its key cannot be used
+     */
+    List<X509Certificate> chain() {
+        var identity = Identity.read(file, privateKey);
+        var trusted = trustedIfReadable();
+        // A CA that was renewed with the same key may be there twice.
+        var known = Stream.concat(trusted.stream(), identity.chain().stream())
+                .sorted(Comparator.comparing(X509Certificate::getNotAfter).reversed())
+                .toList();
+        var chain = new ArrayList<X509Certificate>();
+        for (var next : Identity.chainOf(identity.certificate(), known)) {
+            chain.add(next);
+            if (trusted.contains(next) || next.getSubjectX500Principal().equals(next.getIssuerX500Principal())) {
+                break;
+            }
+        }
+        return chain;
+    }
+
+    private List<X509Certificate> trustedIfReadable() {
+        try {
+            return caCertificates.map(PemFile::certificates).orElse(List.of());
+        } catch (IllegalArgumentException reportedAsProblem) {
+            return List.of();
+        }
+    }
+
+    /** Whether the server itself has created the certificate. */
+    boolean isGenerated() {
+        return file.setting().equals(TlsFlags.AUTO_TLS.name());
+    }
+
+    /** Why the server could not start with these files, or its peers would refuse it; empty if nothing is wrong. */
+    String problem() {
+        try {
+            var identity = Identity.read(file, privateKey);
+            var trusted = caCertificates.map(PemFile::certificates).orElse(List.of());
+            revoked.ifPresent(PemFile::revocationLists);
+            // Clients may have a different CA than the server, but members usually share theirs.
+            return port.equals(PEER) && !isSignedByOneOf(trusted, identity)
+                    ? file.path() + " (" + file.setting() + ") is not signed by an authority of --peer-trusted-ca-file"
+                    : "";
+        } catch (IllegalArgumentException unusable) {
+            return String.valueOf(unusable.getMessage());
+        }
+    }
+
+    private static boolean isSignedByOneOf(List<X509Certificate> trusted, Identity identity) {
+        var known = Stream.concat(trusted.stream(), identity.chain().stream()).toList();
+        return !Collections.disjoint(Identity.chainOf(identity.certificate(), known), trusted);
+    }
+}

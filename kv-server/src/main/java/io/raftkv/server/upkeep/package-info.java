@@ -1,7 +1,0 @@
-/**
- * Limits the size of the cluster's data, checks it for corruption, and tells the operator when to step in. {@link
- * io.raftkv.server.upkeep.Alarms} raises and clears alarms, {@link io.raftkv.server.upkeep.QuotaWatch} compares the
- * size of this member's store with its quota, {@link io.raftkv.server.upkeep.AutoCompaction} discards history, and
- * {@link io.raftkv.server.upkeep.CorruptionCheck} compares the members' data. Independent of gRPC.
- */
-package io.raftkv.server.upkeep;
