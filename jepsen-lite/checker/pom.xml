@@ -30,6 +30,18 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Only for the annotation Internal, which is not needed at run time. -->
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-common</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Only for the damaged copies with which the parsers are tested. -->
     <dependency>
       <groupId>io.raftkv</groupId>

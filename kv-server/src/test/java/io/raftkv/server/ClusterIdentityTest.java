@@ -81,7 +81,8 @@ class ClusterIdentityTest {
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=" + cluster,
                 "--initial-cluster-token=" + token);
-        return ClusterIdentity.bootstrapping(ServerCommand.parse(arguments, Map.of(), new PrintWriter(new StringWriter()))
-                .orElseThrow());
+        return ClusterIdentity.bootstrapping(
+                ServerCommand.parse(arguments, Map.of(), new PrintWriter(new StringWriter()))
+                        .orElseThrow());
     }
 }

@@ -155,8 +155,8 @@ class LostDataTest {
         initialMembers.forEach(servers::stop);
         delete(servers.dataDir(wiped));
         var config = servers.config(wiped, ClusterStart.NEW, initialMembers);
-        var survey =
-                new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext()), reason -> {}).askInitialMembers(identity);
+        var survey = new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext()), reason -> {})
+                .askInitialMembers(identity);
         without(wiped).forEach(place -> servers.start(place, ClusterStart.NEW, initialMembers));
 
         var takesPart = CompletableFuture.<Void>completedFuture(null);

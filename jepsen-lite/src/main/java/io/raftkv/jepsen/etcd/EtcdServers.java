@@ -20,6 +20,7 @@ import io.raftkv.jepsen.process.Program;
 import io.raftkv.jepsen.process.ServerTraces;
 import io.raftkv.jepsen.real.ProcessTable;
 import io.raftkv.jepsen.real.ServerProcesses;
+import io.raftkv.server.config.MemberFlags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -273,10 +273,7 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
     }
 
     private String initialCluster(List<ServerLocation> members) {
-        return "--initial-cluster="
-                + members.stream()
-                        .map(member -> member.name() + "=" + network.peerUrl(member))
-                        .collect(Collectors.joining(","));
+        return MemberFlags.initialCluster(members.stream(), ServerLocation::name, network::peerUrl);
     }
 
     private void start(ServerLocation place, List<String> membership) {
@@ -284,13 +281,9 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
         var jvmFlags = new ArrayList<>(network.jvmFlags(place));
         jvmFlags.add(nativeDirectoryOf(place));
         command.addAll(options.program().command(jvmFlags));
-        command.add("--name=" + place.name());
-        command.add("--data-dir=" + place.data());
         String host = "http://" + network.host(place) + ":";
-        command.add("--listen-client-urls=" + host + place.clientPort());
-        command.add("--advertise-client-urls=" + host + place.clientPort());
-        command.add("--listen-peer-urls=" + host + place.peerPort());
-        command.add("--initial-advertise-peer-urls=" + network.peerUrl(place));
+        command.addAll(MemberFlags.of(place.name(), place.data(), host + place.clientPort(), host + place.peerPort()));
+        command.addAll(MemberFlags.advertising(host + place.clientPort(), network.peerUrl(place)));
         command.addAll(membership);
         if (options.logs() != null && options.program() instanceof Program.RaftKv) {
             command.add("--trace-file=" + ServerTraces.of(place.log().resolveSibling(""), place.name()));

@@ -13,7 +13,8 @@ final class KeyspaceNemeses {
     private static final Fault RESTART = new Fault.Restart(Target.Group.ALL);
 
     static final List<Nemesis> ALL = List.of(
-            new RecurringNemesis("move-replica", "a replica of a keyspace moves to another machine", KeyspaceNemeses::move),
+            new RecurringNemesis(
+                    "move-replica", "a replica of a keyspace moves to another machine", KeyspaceNemeses::move),
             new RecurringNemesis(
                     "drain",
                     "all replicas leave a machine, and may return later",

@@ -98,7 +98,8 @@ public final class Nemeses {
                     Fault.Restart::new),
             servers("pause", "a server is paused", Fault.Pause::new, Fault.Resume::new),
             new RecurringNemesis("restart", "a server is killed and restarted at once", Nemeses::restart),
-            new RecurringNemesis("rolling-restart", "all servers are restarted, one after the other", Nemeses::rollingRestart),
+            new RecurringNemesis(
+                    "rolling-restart", "all servers are restarted, one after the other", Nemeses::rollingRestart),
             new RecurringNemesis(
                     "kill-all",
                     "all servers are killed and restarted later",
@@ -142,7 +143,8 @@ public final class Nemeses {
                     "every fsync fails, which stops the server",
                     (random, target) -> new Fault.DiskError(target)),
             new RecurringNemesis("membership", "members are added, replaced and removed", Nemeses::membership),
-            new RecurringNemesis("membership-many", "several members are added and removed at once", Nemeses::manyMembers),
+            new RecurringNemesis(
+                    "membership-many", "several members are added and removed at once", Nemeses::manyMembers),
             new RecurringNemesis(
                     "transfer-leader",
                     "the leader transfers its leadership",
@@ -413,7 +415,8 @@ public final class Nemeses {
     private static Episode membership(RandomGenerator random, Victims victims) {
         long joiningMember = random.nextLong(1, victims.nodes() + 3L);
         long leaver = victims.id();
-        MembershipChange.Step join = new MembershipChange.Step.Join(joiningMember, SimulatedCluster.addressOf(joiningMember));
+        MembershipChange.Step join =
+                new MembershipChange.Step.Join(joiningMember, SimulatedCluster.addressOf(joiningMember));
         MembershipChange.Step voter =
                 new MembershipChange.Step.AddVoter(joiningMember, SimulatedCluster.addressOf(joiningMember));
         MembershipChange.Step leave = new MembershipChange.Step.Remove(leaver);

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.os;
 
 import io.raftkv.client.Endpoint;
+import io.raftkv.common.FreePorts;
 import io.raftkv.jepsen.process.HarnessException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ public record ServerLocation(long id, String host, int clientPort, int peerPort,
 
     /** Places for new servers, with free ports. */
     public static List<ServerLocation> onLoopback(int howMany, TempDirectory temp) {
-        var ports = FreePorts.pick(2 * howMany, temp);
+        var ports = FreePorts.pick(2 * howMany, temp::atEnd);
         return IntStream.range(0, howMany)
                 .mapToObj(i -> new ServerLocation(
                         i + 1,

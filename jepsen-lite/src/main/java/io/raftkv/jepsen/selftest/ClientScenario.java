@@ -11,7 +11,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.CallFaults;
+import io.raftkv.jepsen.sim.machine.CallFaults;
 import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
@@ -58,7 +58,8 @@ final class ClientScenario {
     record Script(List<CallFaults> first, CallFaults rest) {
         @Override
         public String toString() {
-            return first.stream().map(callFaults -> callFaults + ", ").collect(Collectors.joining()) + "then always " + rest;
+            return first.stream().map(callFaults -> callFaults + ", ").collect(Collectors.joining()) + "then always "
+                    + rest;
         }
     }
 

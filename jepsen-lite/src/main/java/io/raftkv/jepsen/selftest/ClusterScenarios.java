@@ -238,8 +238,7 @@ final class ClusterScenarios {
         var renewal = Etcd.keepAlive(granted.get().getID());
         return tested.answerTo(leader, store -> store.keepAlive(renewal))
                 .filter(renewed -> renewed.getTTL() <= 0)
-                .filter(ended ->
-                        simulation.now() - begun < OUTAGE.plus(TIMEOUT).toNanos())
+                .filter(ended -> simulation.now() - begun < OUTAGE.plus(TIMEOUT).toNanos())
                 .map(ended -> "a lease of " + LEASE.toSeconds() + " s ended in an outage of " + OUTAGE.toSeconds()
                         + " s, during which there was no leader to renew it")
                 .or(() -> leaseInClockJump(leader));

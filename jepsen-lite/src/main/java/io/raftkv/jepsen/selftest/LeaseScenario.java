@@ -5,7 +5,7 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.Lease;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.jepsen.selftest.ClientScenario.Script;
-import io.raftkv.jepsen.sim.CallFaults;
+import io.raftkv.jepsen.sim.machine.CallFaults;
 import io.raftkv.jepsen.workload.Etcd;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,10 +25,11 @@ record LeaseScenario(ClientScenario scenario) {
     void begin() {
         var methods =
                 Set.<MethodDescriptor<?, ?>>of(LeaseGrpc.getLeaseGrantMethod(), LeaseGrpc.getLeaseKeepAliveMethod());
-        var possibleFaults = List.of(CallFaults.GOOD, LATE, LATE, CallFaults.REFUSED, CallFaults.resetAfterResponses(0));
+        var possibleFaults =
+                List.of(CallFaults.GOOD, LATE, LATE, CallFaults.REFUSED, CallFaults.resetAfterResponses(0));
         for (int number = 0; number < CLIENTS; number++) {
-            Script script =
-                    scenario.script(3, possibleFaults, List.of(CallFaults.GOOD, LATE, CallFaults.REFUSED, CallFaults.REFUSED));
+            Script script = scenario.script(
+                    3, possibleFaults, List.of(CallFaults.GOOD, LATE, CallFaults.REFUSED, CallFaults.REFUSED));
             var lastSent = new AtomicLong();
             KvClient client = scenario.client(script, methods, callFaults -> {
                 if (!callFaults.equals(CallFaults.REFUSED)) {

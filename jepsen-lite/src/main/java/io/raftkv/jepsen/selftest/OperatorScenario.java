@@ -100,7 +100,8 @@ final class OperatorScenario {
         } catch (RequestRefusedException refused) {
             return new Finding(CHECK, new Verdict.Invalid("a correct request was refused: " + refused.getMessage()));
         } catch (UnavailableException unanswered) {
-            return new Finding("recovery", new Verdict.Invalid("a scenario test waited in vain: " + unanswered.getMessage()));
+            return new Finding(
+                    "recovery", new Verdict.Invalid("a scenario test waited in vain: " + unanswered.getMessage()));
         } catch (KvException disturbed) {
             return new Finding(
                     CHECK,

@@ -10,7 +10,7 @@ import io.raftkv.client.Watcher;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.jepsen.selftest.ClientScenario.Script;
-import io.raftkv.jepsen.sim.CallFaults;
+import io.raftkv.jepsen.sim.machine.CallFaults;
 import io.raftkv.jepsen.workload.Etcd;
 import java.time.Duration;
 import java.util.ArrayList;

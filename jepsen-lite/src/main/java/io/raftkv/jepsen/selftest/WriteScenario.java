@@ -11,7 +11,7 @@ import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.jepsen.selftest.ClientScenario.Script;
-import io.raftkv.jepsen.sim.CallFaults;
+import io.raftkv.jepsen.sim.machine.CallFaults;
 import io.raftkv.jepsen.workload.Etcd;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,8 @@ record WriteScenario(ClientScenario scenario) {
         var possibleFaults = List.of(
                 CallFaults.REFUSED, LOST, LOST, CallFaults.SILENT, CallFaults.delayedBy(Duration.ofMillis(300)));
         for (int number = 0; number < CLIENTS; number++) {
-            var script = scenario.script(3, possibleFaults, List.of(CallFaults.GOOD, CallFaults.GOOD, CallFaults.REFUSED, LOST));
+            var script = scenario.script(
+                    3, possibleFaults, List.of(CallFaults.GOOD, CallFaults.GOOD, CallFaults.REFUSED, LOST));
             KvClient client = scenario.client(script, METHODS, callFaults -> {});
             var spread = scenario.anyOf(List.of(Duration.ofNanos(1), Duration.ofSeconds(3)));
             for (int write = scenario.random().nextInt(WRITES); write >= 0; write--) {

@@ -106,8 +106,10 @@ final class KeyspaceLosses {
             return Optional.of(change);
         }
         Set<Long> members = servers.members().orElse(Configuration.NONE).members();
-        boolean hasSpare =
-                Stream.concat(members.stream(), joiningMembers.stream()).distinct().count() > ENOUGH_MACHINES;
+        boolean hasSpare = Stream.concat(members.stream(), joiningMembers.stream())
+                        .distinct()
+                        .count()
+                > ENOUGH_MACHINES;
         Optional<Long> leaver = servers.machinesFrom(new Target.Server(named.getFirst())).stream()
                 .map(KeyspaceMachine::id)
                 .filter(id -> hasSpare || named.equals(List.of(id)))

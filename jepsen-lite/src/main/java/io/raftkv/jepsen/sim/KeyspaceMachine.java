@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.jepsen.sim.machine.SimulatedMachine;
 import io.raftkv.raft.host.HostConfig;
 import io.raftkv.raft.host.RaftHost;
 import io.raftkv.raft.node.Environment;

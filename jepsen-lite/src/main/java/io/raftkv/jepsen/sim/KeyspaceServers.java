@@ -4,6 +4,8 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.sim.invariant.CatalogWatch;
 import io.raftkv.jepsen.sim.invariant.SmokeCheck;
+import io.raftkv.jepsen.sim.invariant.TookEffect;
+import io.raftkv.jepsen.sim.machine.SimulatedMachine;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Etcd;

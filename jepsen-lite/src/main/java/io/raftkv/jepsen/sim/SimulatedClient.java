@@ -2,6 +2,7 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.sim.machine.ClientNetwork;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Behaviour;
 import io.raftkv.jepsen.workload.Invocation;

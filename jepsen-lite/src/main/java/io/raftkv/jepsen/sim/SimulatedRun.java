@@ -17,6 +17,8 @@ import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.sim.invariant.DeposedLeaders;
 import io.raftkv.jepsen.sim.invariant.ReadIndexWatch;
+import io.raftkv.jepsen.sim.invariant.TookEffect;
+import io.raftkv.jepsen.sim.machine.ClientNetwork;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Behaviour;
 import io.raftkv.jepsen.workload.Command;
@@ -240,7 +242,9 @@ public final class SimulatedRun<A extends Invocation> {
             tookEffect = injectIntoService(fault);
         }
         if (step.canStrike()) {
-            takesEffect.computeIfAbsent(step.nemesis(), name -> new ArrayList<>()).add(tookEffect);
+            takesEffect
+                    .computeIfAbsent(step.nemesis(), name -> new ArrayList<>())
+                    .add(tookEffect);
         }
     }
 

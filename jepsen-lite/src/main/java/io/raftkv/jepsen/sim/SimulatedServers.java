@@ -17,11 +17,16 @@ import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.common.Internal;
-import io.raftkv.jepsen.sim.SimulatedChannel.Port;
 import io.raftkv.jepsen.sim.invariant.QuotaCheck;
 import io.raftkv.jepsen.sim.invariant.SmokeCheck;
 import io.raftkv.jepsen.sim.invariant.StoreContents;
 import io.raftkv.jepsen.sim.invariant.StoredStateWatch;
+import io.raftkv.jepsen.sim.machine.CallFaults;
+import io.raftkv.jepsen.sim.machine.DefragmentedStateMachine;
+import io.raftkv.jepsen.sim.machine.SimulatedChannel;
+import io.raftkv.jepsen.sim.machine.SimulatedChannel.Port;
+import io.raftkv.jepsen.sim.machine.SimulatedMachine;
+import io.raftkv.jepsen.sim.machine.SimulatedProcess;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.GrpcStore;
@@ -315,12 +320,15 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     /** The real client library, with an endpoint for each machine. It begins with that of {@code server}. */
     private KvClient newClient(long server) {
-        return newClient(server, config -> config.requestTimeout(LIBRARY_TIMEOUT), method -> callFaults(LIBRARY_RESETS));
+        return newClient(
+                server, config -> config.requestTimeout(LIBRARY_TIMEOUT), method -> callFaults(LIBRARY_RESETS));
     }
 
     /** The same with other settings and connections. */
     public KvClient newClient(
-            long server, UnaryOperator<KvClientConfig> change, Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults) {
+            long server,
+            UnaryOperator<KvClientConfig> change,
+            Function<MethodDescriptor<?, ?>, CallFaults> possibleFaults) {
         var ids = new ArrayList<>(cluster.ids());
         Collections.rotate(ids, -ids.indexOf(server));
         var endpoints =

@@ -1,9 +1,9 @@
 package io.raftkv.jepsen.system;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.jepsen.net.NamespaceNetwork;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.net.ProxyNetwork;
-import io.raftkv.jepsen.os.FreePorts;
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.ServerLocation;
@@ -65,7 +65,7 @@ final class SystemMachines {
             places.forEach(place -> ports.addAll(system.ports().values()));
             this.network = new NamespaceNetwork(places, plan.schedule(), temp);
         } else {
-            ports.addAll(FreePorts.pick(servers * portNames.size(), temp));
+            ports.addAll(FreePorts.pick(servers * portNames.size(), temp::atEnd));
             this.network = new ProxyNetwork(places, temp.path());
         }
         temp.atEnd(network::close);

@@ -116,7 +116,7 @@ final class SystemRecovery {
         for (int round = 0; ; round++) {
             String silence = workload.converges() ? confirm() : "";
             var data = ReadBack.of(workload, check(), history(), answering);
-List<String> absent = ReadBack.absentServers(history().events(), answering).stream()
+            List<String> absent = ReadBack.absentServers(history().events(), answering).stream()
                     .filter(this::isIntact)
                     .toList();
             boolean awaitsServer = data.isGood() && !absent.isEmpty();

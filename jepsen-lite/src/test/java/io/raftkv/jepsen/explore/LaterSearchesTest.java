@@ -73,8 +73,7 @@ class LaterSearchesTest {
         a spare               | State Machine Safety | uncommitted-members-in-snapshot
         """)
     @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
-    void eachLaterSearchFindsTheMistakesOfItsSubject(String subject, String guarantee, String bug)
-            throws IOException {
+    void eachLaterSearchFindsTheMistakesOfItsSubject(String subject, String guarantee, String bug) throws IOException {
         var found = searchFor(subject, MoreMistakes.named(bug));
 
         assertThat(found).as(bug).startsWith(guarantee);

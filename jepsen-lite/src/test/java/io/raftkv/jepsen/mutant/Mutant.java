@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  * @param seeds within how many seeds; 0 when it was never found
  * @param firstSeed tried before all others, because it found the mistake when it was last looked for
  */
-record Mutant(
-        String name, List<Replacement> setting, List<Replacement> bug, Trial trial, int seeds, long firstSeed) {
+record Mutant(String name, List<Replacement> setting, List<Replacement> bug, Trial trial, int seeds, long firstSeed) {
 
     static Mutant of(String name, Trial trial, int seeds, Replacement... bug) {
         return new Mutant(name, List.of(), List.of(bug), trial, seeds, 1);
@@ -42,8 +41,7 @@ record Mutant(
     }
 
     MutatedBuild build() {
-        return new MutatedBuild(
-                Stream.concat(setting.stream(), bug.stream()).toList());
+        return new MutatedBuild(Stream.concat(setting.stream(), bug.stream()).toList());
     }
 
     /** The server for real processes, whose changed classes are written to an empty directory. */

@@ -1,21 +1,22 @@
 package io.raftkv.jepsen.released;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import java.util.Locale;
 import java.util.ArrayList;
-import java.util.TreeMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Locale;
 import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A search for the field's word must find the code, so names and comments do not use private words in its place. */
 class VocabularyTest {
@@ -41,7 +42,8 @@ class VocabularyTest {
     private static final Set<String> WITH_RELEASED_PATIENCE = Set.of("NodeWorld.java", "Stage.java");
 
     /** The accessors that are generated for released wire fields. */
-    private static final Pattern WIRE = Pattern.compile("(get|set|add|addAll)(Founders|Founding|RoomBytes|Excuse)(List|Count|Method)?");
+    private static final Pattern WIRE =
+            Pattern.compile("(get|set|add|addAll)(Founders|Founding|RoomBytes|Excuse)(List|Count|Method)?");
 
     /** Programs may parse texts, and keys of scenarios are a part of recorded histories. */
     private static final Pattern STRING = Pattern.compile("\"\"\"(?s:.*?)\"\"\"|\"(?:[^\"\\\\\n]++|\\\\.)*+\"");
@@ -53,20 +55,29 @@ class VocabularyTest {
     void mainSourcesUseNoPrivateWordOutsideReleasedNames() throws IOException {
         var released = new HashSet<String>();
         for (Path record : filesBelow(Path.of("src/test/resources/released"))) {
-            all(NAME, Files.readString(record)).filter(name -> all(WORD, name).count() > 1).forEach(released::add);
+            all(NAME, Files.readString(record))
+                    .filter(name -> all(WORD, name).count() > 1)
+                    .forEach(released::add);
         }
         var places = new TreeMap<String, String>();
         for (Path file : filesBelow(Path.of(".."))) {
             if (file.toString().replace('\\', '/').matches(".*/src/main/java/io/raftkv/.*\\.java")) {
                 String place = file.getFileName().toString();
-                String text = RELEASED_WORDS.matcher(STRING.matcher(Files.readString(file)).replaceAll(" ")).replaceAll(" ");
-                all(NAME, WITH_RELEASED_PATIENCE.contains(place) ? text.replace("patience", "") : text).forEach(name -> places.put(name, place));
+                String text = RELEASED_WORDS
+                        .matcher(STRING.matcher(Files.readString(file)).replaceAll(" "))
+                        .replaceAll(" ");
+                all(NAME, WITH_RELEASED_PATIENCE.contains(place) ? text.replace("patience", "") : text)
+                        .forEach(name -> places.put(name, place));
             }
         }
-        places.keySet().removeIf(name -> released.contains(name) || WIRE.matcher(name).matches());
+        places.keySet()
+                .removeIf(name -> released.contains(name) || WIRE.matcher(name).matches());
 
         assertThat(places).containsKey("ConsensusLoop");
-        assertThat(places.keySet().stream().flatMap(name -> betterThan(name).map(better -> places.get(name) + ": " + name + "; write " + better))).isEmpty();
+        assertThat(places.keySet().stream()
+                        .flatMap(name ->
+                                betterThan(name).map(better -> places.get(name) + ": " + name + "; write " + better)))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -79,7 +90,8 @@ class VocabularyTest {
         if (name.startsWith("MOST_") || name.matches(".+Questions")) {
             return Stream.of(name.replace("MOST_", "MAX_").replace("Questions", "Generator"));
         }
-        return all(WORD, name).map(word -> word.toLowerCase(Locale.ROOT))
+        return all(WORD, name)
+                .map(word -> word.toLowerCase(Locale.ROOT))
                 .flatMap(word -> BETTER.keySet().stream().filter(word::matches).map(BETTER::get));
     }
 
@@ -90,7 +102,8 @@ class VocabularyTest {
     /** Skips the output of the build, which other modules may be changing. */
     private static List<Path> filesBelow(Path directory) throws IOException {
         var files = new ArrayList<Path>();
-        try (var entries = Files.newDirectoryStream(directory, entry -> !entry.getFileName().toString().matches("target|\\..*"))) {
+        try (var entries = Files.newDirectoryStream(
+                directory, entry -> !entry.getFileName().toString().matches("target|\\..*"))) {
             for (Path entry : entries) {
                 files.addAll(Files.isDirectory(entry) ? filesBelow(entry) : List.of(entry));
             }

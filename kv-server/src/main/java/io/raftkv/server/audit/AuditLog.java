@@ -74,7 +74,8 @@ public final class AuditLog implements AutoCloseable {
      * @param freeBytes the bytes that may be written; see {@link AuditSpace#beside}
      * @throws StartRefusedException if the file cannot be written, or the settings name an unknown method
      */
-    public static AuditLog open(AuditSettings settings, Set<String> methods, LongSupplier freeBytes, InstantSource clock) {
+    public static AuditLog open(
+            AuditSettings settings, Set<String> methods, LongSupplier freeBytes, InstantSource clock) {
         for (var name : settings.methods()) {
             if (!methods.contains(name) && !name.equals(AuditSettings.ALL) && !name.equals(AuditSettings.CHANGES)) {
                 throw new StartRefusedException("--audit-log-methods '" + name + "': expected '" + AuditSettings.CHANGES

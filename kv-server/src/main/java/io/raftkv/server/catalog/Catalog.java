@@ -119,7 +119,8 @@ public final class Catalog {
         long absent = keyspace.replicas().stream()
                 .filter(keyspace::votes)
                 .filter(initialMember -> initialMember.stage() == Assignment.Stage.PLANNED
-                        ? initialMember.isLost() || !machine(initialMember.machine()).isUp()
+                        ? initialMember.isLost()
+                                || !machine(initialMember.machine()).isUp()
                         : initialMember.trouble().equals(Assignment.NEVER_USED))
                 .count();
         return 2 * absent >= keyspace.initialMembers().size();

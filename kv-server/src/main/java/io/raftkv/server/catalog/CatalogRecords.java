@@ -117,7 +117,8 @@ public final class CatalogRecords {
 
     private static Keyspace decode(StoredKeyspace stored) {
         var initialMembers = new TreeMap<Long, Long>();
-        stored.getFoundersList().forEach(initialMember -> initialMembers.put(initialMember.getServer(), initialMember.getMachine()));
+        stored.getFoundersList()
+                .forEach(initialMember -> initialMembers.put(initialMember.getServer(), initialMember.getMachine()));
         return new Keyspace(
                 stored.getGroup(),
                 stored.getName(),

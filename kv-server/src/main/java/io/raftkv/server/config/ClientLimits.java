@@ -24,8 +24,8 @@ public record ClientLimits(int maxWaitingRequests, int maxOpenStreams, int maxWa
      */
     public ClientLimits {
         if (maxWaitingRequests < 1 || maxWaitingRequests > MAX_WAITING_REQUESTS) {
-            throw new StartRefusedException("--max-waiting-requests " + maxWaitingRequests + ": must be between 1 and "
-                    + MAX_WAITING_REQUESTS);
+            throw new StartRefusedException(
+                    "--max-waiting-requests " + maxWaitingRequests + ": must be between 1 and " + MAX_WAITING_REQUESTS);
         }
         Flag.requireAtLeastOne("--max-open-streams", maxOpenStreams);
         Flag.requireAtLeastOne("--max-watches", maxWatches);

@@ -34,7 +34,8 @@ public record CommonSettings(ServerConfig config) {
                 Map.entry("max-request-bytes", config.limits().maxRequestBytes()),
                 Map.entry("max-learners", config.limits().maxLearners()),
                 Map.entry("strict-reconfig-check", config.limits().memberSafety() != MembershipChange.Safety.FORCED),
-                Map.entry("quota-backend-bytes", Math.max(0, config.maintenance().quotaBytes())),
+                Map.entry(
+                        "quota-backend-bytes", Math.max(0, config.maintenance().quotaBytes())),
                 Map.entry("auto-compaction-mode", retention instanceof Retention.Revisions ? "revision" : "periodic"),
                 Map.entry(
                         "auto-compaction-retention",

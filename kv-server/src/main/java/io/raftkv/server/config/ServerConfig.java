@@ -107,7 +107,8 @@ public record ServerConfig(
      * @param corruptCheckTime how often the leader compares the members' data; 0 for never
      * @param initialCorruptCheck whether this server compares its data with that of the others before it takes part
      */
-    public record Maintenance(long quotaBytes, Retention retention, Duration corruptCheckTime, boolean initialCorruptCheck) {
+    public record Maintenance(
+            long quotaBytes, Retention retention, Duration corruptCheckTime, boolean initialCorruptCheck) {
 
         /** No quota, no compaction and no checks. */
         public static final Maintenance DEFAULTS = new Maintenance(0, Retention.EVERYTHING, Duration.ZERO, false);

@@ -24,7 +24,9 @@ public record Launch(Keyspace keyspace, Replica replica) {
 
     /** The first configuration: all initial members if this replica is one of them, and none if it joins later. */
     public Configuration configuration() {
-        return keyspace.initialMembers().containsKey(replica.server()) ? keyspace.firstConfiguration() : Configuration.NONE;
+        return keyspace.initialMembers().containsKey(replica.server())
+                ? keyspace.firstConfiguration()
+                : Configuration.NONE;
     }
 
     /**

@@ -149,8 +149,8 @@ final class LocalReplica {
                 || !keyspace.initialMembers().containsKey(replica.server())) {
             return;
         }
-        boolean mayElect = keyspace.isMajority(initialMember ->
-                !initialMember.isLost() && catalog.machine(initialMember.machine()).health() != Machine.Health.GONE);
+        boolean mayElect = keyspace.isMajority(initialMember -> !initialMember.isLost()
+                && catalog.machine(initialMember.machine()).health() != Machine.Health.GONE);
         if (mayElect || !attempts.mayBegin(now) || !wouldBeginAgainWithoutThis(catalog)) {
             return;
         }
@@ -187,7 +187,9 @@ final class LocalReplica {
         long listening = keyspace.replicas().stream()
                 .filter(other -> other.server() != replica.server() && other.stage() == Stage.VOTER)
                 .count();
-        if (launch.leadsFirst() && listening < keyspace.initialMembers().size() / 2 && now < knownSince + INITIAL_MEMBERS_NANOS) {
+        if (launch.leadsFirst()
+                && listening < keyspace.initialMembers().size() / 2
+                && now < knownSince + INITIAL_MEMBERS_NANOS) {
             return;
         }
 

@@ -2,9 +2,9 @@ package io.raftkv.server.lease;
 
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RenewLeasesAnswer;
-import io.raftkv.server.permissions.Caller;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

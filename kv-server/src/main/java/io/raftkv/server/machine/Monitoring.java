@@ -7,8 +7,8 @@ import io.raftkv.server.audit.AuditSpace;
 import io.raftkv.server.config.CommonSettings;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.lifecycle.Lifecycle;
-import io.raftkv.server.observe.Meters;
 import io.raftkv.server.maintenance.PeerWatch;
+import io.raftkv.server.observe.Meters;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 

@@ -231,9 +231,10 @@ final class ClusterDiscovery {
                 .anyMatch(member -> member.getId() == own.getId() && member.getStarted());
         return answers.stream()
                 .map(MembersAnswer::getFoundersList)
-                .filter(initialMembers -> !hasRun && initialMembers.stream().anyMatch(initialMember -> initialMember.getId() == own.getId()))
-                .map(initialMembers ->
-                        initialMember(initialMembers.stream().map(JoinRequest::member).toList()))
+                .filter(initialMembers -> !hasRun
+                        && initialMembers.stream().anyMatch(initialMember -> initialMember.getId() == own.getId()))
+                .map(initialMembers -> initialMember(
+                        initialMembers.stream().map(JoinRequest::member).toList()))
                 .findFirst()
                 .orElse(null);
     }
@@ -242,7 +243,11 @@ final class ClusterDiscovery {
         var self = new ClusterMember(
                 own.getId(), config.name(), List.of(question.peerUrl()), List.of(), ClusterMember.Role.VOTER);
         return ClusterIdentity.bootstrapping(
-                ClusterIdentity.Origin.FOUNDER, self, initialMembers, config.cluster().token(), "");
+                ClusterIdentity.Origin.FOUNDER,
+                self,
+                initialMembers,
+                config.cluster().token(),
+                "");
     }
 
     private @Nullable ClusterIdentity join(Map<Url, MembersAnswer> answers) {

@@ -61,15 +61,17 @@ public record ClusterIdentity(
      *
      * @param data identifies the restored data
      */
-    public static ClusterIdentity restored(InitialMember own, List<InitialMember> initialMembers, String token, String data) {
+    public static ClusterIdentity restored(
+            InitialMember own, List<InitialMember> initialMembers, String token, String data) {
         String unique = initialMembers.size() == 1 ? UUID.randomUUID().toString() : data;
         return bootstrapping(Origin.RESTORED, own, initialMembers, token, unique);
     }
 
     private static ClusterIdentity bootstrapping(
             Origin origin, InitialMember own, List<InitialMember> initialMembers, String token, String data) {
-        var members =
-                initialMembers.stream().map(member -> initialMember(member, token + data)).toList();
+        var members = initialMembers.stream()
+                .map(member -> initialMember(member, token + data))
+                .toList();
         return bootstrapping(origin, initialMember(own, token + data), members, token, data);
     }
 

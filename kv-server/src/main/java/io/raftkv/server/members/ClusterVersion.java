@@ -5,8 +5,8 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.permissions.Caller;
+import io.raftkv.server.proto.InternalRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -46,8 +46,7 @@ record JoinRequest(ServerConfig config, NewcomerRequest request) {
 
     /** The same request for a server that replaces a member. */
     JoinRequest inThePlaceOf(long member) {
-        return new JoinRequest(
-                config, request.toBuilder().setReplacedId(member).build());
+        return new JoinRequest(config, request.toBuilder().setReplacedId(member).build());
     }
 
     /** The same request for a server that would give up the data of these replicas. */

@@ -33,7 +33,8 @@ public record MemberDirectory(
     public CompletableFuture<Roster> known() {
         return store.memberAttributes().thenCombine(store.retiredMembers(), (told, retired) -> {
             var status = node.status();
-            return Roster.of(status.configuration(), status.configurationIsCommitted(), told, retired, initialMemberNames);
+            return Roster.of(
+                    status.configuration(), status.configurationIsCommitted(), told, retired, initialMemberNames);
         });
     }
 

@@ -67,7 +67,8 @@ public record MemberIdAllocator(MemberDirectory directory, MemberChanges changes
             return changes.needing(replaced).thenCompose(needing -> {
                 var stranded = needing.stream()
                         .filter(keyspace -> keyspace.replicas().stream()
-                                .anyMatch(replica -> joiningMember.getReplicasList().contains(replica.server())))
+                                .anyMatch(replica ->
+                                        joiningMember.getReplicasList().contains(replica.server())))
                         .map(Keyspace::name)
                         .toList();
                 return stranded.isEmpty()

@@ -139,10 +139,10 @@ final class Rebuild {
                         + " and start it again. The members are "
                         + JoinRequest.print(answer.getMembersList()));
             case OTHER_MEMBER ->
-                throw new StartRefusedException(
-                        "--rebuild-from-peers=" + Long.toHexString(damaged) + ": the member with"
-                                + " peer URL " + joiningMember.peerUrl() + " is " + Long.toHexString(answer.getMemberId())
-                                + "; use the id of this server's member, see kvctl member list");
+                throw new StartRefusedException("--rebuild-from-peers=" + Long.toHexString(damaged)
+                        + ": the member with"
+                        + " peer URL " + joiningMember.peerUrl() + " is " + Long.toHexString(answer.getMemberId())
+                        + "; use the id of this server's member, see kvctl member list");
             case STARTED_BEFORE ->
                 throw new StartRefusedException("member " + Long.toHexString(damaged) + " was already replaced, and the"
                         + " new member at " + joiningMember.peerUrl()

@@ -71,8 +71,8 @@ public final class ProbePage implements HttpPage {
         boolean isVerbose = parameters.stream().anyMatch(each -> each.matches("verbose(=.*)?"));
         var results = checks.stream()
                 .filter(check -> !parameters.contains("exclude=" + check.name()))
-                .map(check -> Health.within(timeout, check.run().get())
-                        .thenApply(health -> new Result(check.name(), health)))
+                .map(check ->
+                        Health.within(timeout, check.run().get()).thenApply(health -> new Result(check.name(), health)))
                 .toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(all ->

@@ -100,13 +100,15 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
 
     /** Whether the caller, who has passed {@link #requireUser}, may write all keys of a lease. */
     public boolean mayWriteLease(long lease) {
-        return isRoot() || containsAllOf(lease, state.permissionsOf(caller.user()).writable());
+        return isRoot()
+                || containsAllOf(lease, state.permissionsOf(caller.user()).writable());
     }
 
     /** Requires the right to read all keys of a lease. */
     public void requireReadOfLease(long lease) throws KvException {
         requireUser();
-        require(isRoot() || containsAllOf(lease, state.permissionsOf(caller.user()).readable()));
+        require(isRoot()
+                || containsAllOf(lease, state.permissionsOf(caller.user()).readable()));
     }
 
     /**

@@ -231,7 +231,12 @@ public final class StoppedMember implements AutoCloseable {
         }
         var data = stores.store(keyspace.origin());
         return new StoredReplica(
-                original, keyspace.initialMembers().firstKey(), new MvccStore(data, WITHOUT_CACHES), null, "", data::close);
+                original,
+                keyspace.initialMembers().firstKey(),
+                new MvccStore(data, WITHOUT_CACHES),
+                null,
+                "",
+                data::close);
     }
 
     /** Without its store, a log that begins with its first entry still has everything. */

@@ -64,10 +64,8 @@ public final class RequestText implements CommandText {
     }
 
     private static String text(List<RequestOp> operations) {
-        String first = operations.stream()
-                .limit(MAX_OPERATIONS)
-                .map(RequestText::text)
-                .collect(Collectors.joining(", "));
+        String first =
+                operations.stream().limit(MAX_OPERATIONS).map(RequestText::text).collect(Collectors.joining(", "));
         return first.isEmpty() ? "nothing" : first + (operations.size() > MAX_OPERATIONS ? ", …" : "");
     }
 

@@ -3,9 +3,9 @@ package io.raftkv.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftkv.server.proto.AuthSettings;
 import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.permissions.Caller;
+import io.raftkv.server.proto.AuthSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -3,8 +3,8 @@ package io.raftkv.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.server.Race;
-import io.raftkv.server.proto.RenewLeasesAnswer;
 import io.raftkv.server.permissions.Caller;
+import io.raftkv.server.proto.RenewLeasesAnswer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

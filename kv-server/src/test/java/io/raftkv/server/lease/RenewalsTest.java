@@ -2,9 +2,9 @@ package io.raftkv.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RenewLeasesAnswer;
-import io.raftkv.server.permissions.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

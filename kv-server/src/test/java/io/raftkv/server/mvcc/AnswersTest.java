@@ -16,8 +16,8 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
-import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.permissions.Caller;
+import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;
@@ -106,8 +106,8 @@ class AnswersTest {
                         .range(everything().setKeysOnly(true).build(), Caller.MEMBER, new Reservation(ROOM / 4))
                         .getKvsCount())
                 .isEqualTo(PAIRS);
-        assertThatThrownBy(() ->
-                        store.keys().readOnlyTxn(txn(op(everything())).build(), Caller.MEMBER, new Reservation(ROOM / 4)))
+        assertThatThrownBy(() -> store.keys()
+                        .readOnlyTxn(txn(op(everything())).build(), Caller.MEMBER, new Reservation(ROOM / 4)))
                 .hasMessageContaining("with a limit");
     }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.proto.JudgeLeases;
 import io.raftkv.server.proto.LeaseJudgement;
 import io.raftkv.server.proto.RenewLeases;
-import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.ApplyBatch;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.OrderedStore;

@@ -124,8 +124,7 @@ class PagesTest {
     }
 
     private static HttpAnswer health(CompletableFuture<Health> linearizable, String query) {
-        return answer(
-                new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), TIMEOUT, TreeMap::new), query);
+        return answer(new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), TIMEOUT, TreeMap::new), query);
     }
 
     private static HttpAnswer answer(HttpPage page, String query) {

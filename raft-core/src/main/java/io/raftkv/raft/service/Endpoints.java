@@ -83,7 +83,12 @@ final class Endpoints {
     private boolean isClosed;
 
     /** @throws IllegalArgumentException if there is no address, or one is invalid */
-    Endpoints(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstAttemptTimeout) {
+    Endpoints(
+            long clusterId,
+            List<String> addresses,
+            PeerSecurity security,
+            Duration timeout,
+            Duration firstAttemptTimeout) {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("a client needs the address of at least one server");
         }
@@ -113,7 +118,8 @@ final class Endpoints {
      * @param minAttemptTimeout how long the server may need, if that is longer than for most requests
      * @param timeLeft of the whole request; {@code minAttemptTimeout} takes precedence
      */
-    CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minAttemptTimeout, Duration timeLeft) {
+    CompletableFuture<ClientResponse> call(
+            ClientRequest.Builder request, Duration minAttemptTimeout, Duration timeLeft) {
         String address;
         ManagedChannel channel;
         long timeLimit;

@@ -63,7 +63,11 @@ public final class RaftClient implements AutoCloseable {
 
     /** The same with another limit for the first attempt, for tests that count attempts. */
     RaftClient(
-            long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstAttemptTimeout) {
+            long clusterId,
+            List<String> addresses,
+            PeerSecurity security,
+            Duration timeout,
+            Duration firstAttemptTimeout) {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout is " + timeout + ", but must be positive");
         }

@@ -78,7 +78,8 @@ class SessionTest {
     @Test
     void concurrentCommandsCountOnceWhateverIsLost() {
         var random = new SplittableRandom(1);
-        possibleFaults = () -> List.of(Fate.ANSWERED, Fate.REFUSED, Fate.ANSWER_LOST).get(random.nextInt(3));
+        possibleFaults =
+                () -> List.of(Fate.ANSWERED, Fate.REFUSED, Fate.ANSWER_LOST).get(random.nextInt(3));
         var sums = Stream.generate(() -> session.propose(bytes(1))).limit(500).toList();
         simulation.runFor(TIMEOUT);
 
@@ -199,7 +200,9 @@ class SessionTest {
         Fate callFaults = possibleFaults.get();
         if (callFaults == Fate.REFUSED || callFaults == Fate.STOPPED) {
             return CompletableFuture.failedFuture(
-                    callFaults == Fate.REFUSED ? new RaftException.NoLeader("none") : new RaftException.Stopped("stopped"));
+                    callFaults == Fate.REFUSED
+                            ? new RaftException.NoLeader("none")
+                            : new RaftException.Stopped("stopped"));
         }
         ByteBuffer reply = cluster.apply(request);
         if (callFaults == Fate.ANSWER_AND_SESSIONS_LOST) {

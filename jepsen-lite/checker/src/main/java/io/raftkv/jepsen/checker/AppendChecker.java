@@ -1,5 +1,13 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Explanations;
+import io.raftkv.jepsen.checker.txn.Anomaly;
+import io.raftkv.jepsen.checker.txn.AnomalyNames;
+import io.raftkv.jepsen.checker.txn.Dependency;
+import io.raftkv.jepsen.checker.txn.DependencyGraph;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction;
+import io.raftkv.jepsen.checker.txn.Versions;
+import io.raftkv.jepsen.checker.txn.WrittenRegisters;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;

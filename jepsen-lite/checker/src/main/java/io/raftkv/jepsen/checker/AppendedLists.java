@@ -1,8 +1,14 @@
 package io.raftkv.jepsen.checker;
 
-import io.raftkv.jepsen.checker.Dependency.Kind;
-import io.raftkv.jepsen.checker.ObservedTransaction.Append;
-import io.raftkv.jepsen.checker.ObservedTransaction.Read;
+import io.raftkv.jepsen.checker.explain.Explanations;
+import io.raftkv.jepsen.checker.txn.Anomaly;
+import io.raftkv.jepsen.checker.txn.AnomalyNames;
+import io.raftkv.jepsen.checker.txn.Dependency.Kind;
+import io.raftkv.jepsen.checker.txn.DependencyGraph;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction.Append;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction.Read;
+import io.raftkv.jepsen.checker.txn.Versions;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
@@ -242,7 +243,7 @@ public final class AuthChecker implements Checker {
                     continue;
                 }
                 if (writer.hadNoEffect()) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "effect",
                             writer.function() + " was refused, but its value " + value + " was read",
                             writer.operation,
@@ -251,7 +252,7 @@ public final class AuthChecker implements Checker {
                 long written = writer.operation.invokedAt();
                 if (written > reader.operation.invokedAt()
                         && !mayBeAllowed(reader, needs, accounts.between(written, reader.operation.completedAt()))) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "allowed",
                             "a client saw the value " + value + ", which was written after it had lost the right",
                             reader.operation,
@@ -348,7 +349,7 @@ public final class AuthChecker implements Checker {
             if (token != null) {
                 text.append("\n  the token is from revision ").append(token.latest);
             }
-            return Explanations.violation(kind, text.toString(), request.operation);
+            return Violations.violation(kind, text.toString(), request.operation);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -62,7 +63,7 @@ public final class CounterChecker implements Checker {
                     + (right.isEmpty()
                             ? "\n  wrong everywhere: no final read has such a sum"
                             : "\n  a replica lags or differs: the sum is right at " + String.join(", ", right));
-            return Explanations.violation("wrong sum", what, read.operation());
+            return Violations.violation("wrong sum", what, read.operation());
         }
         if (acknowledged == 0 || finalReads.isEmpty()) {
             return new Verdict.Unknown(

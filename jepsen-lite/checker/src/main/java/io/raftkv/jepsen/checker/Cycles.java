@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.checker;
 
-import io.raftkv.jepsen.checker.Dependency.Kind;
+import io.raftkv.jepsen.checker.txn.Dependency;
+import io.raftkv.jepsen.checker.txn.Dependency.Kind;
+import io.raftkv.jepsen.checker.txn.DependencyGraph;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.raftkv.jepsen.checker;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.jepsen.checker.explain.Answered;
+import io.raftkv.jepsen.checker.explain.Explanations;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
 import io.raftkv.jepsen.history.History;
 import java.util.Objects;
 
@@ -16,7 +17,7 @@ public final class EchoChecker implements Checker {
         var answered = Answered.in(history);
         for (Answered echo : answered) {
             if (!Objects.equals(echo.argument(), echo.answer())) {
-                return Explanations.violation("changed", "something else came back", echo.operation());
+                return Violations.violation("changed", "something else came back", echo.operation());
             }
         }
         return answered.isEmpty()

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Arguments;
@@ -61,7 +62,7 @@ public final class ElectionChecker implements Checker {
                     default -> throw arguments.wrongFunction("campaign, proclaim, resign, revoke, leader, observe");
                 }
             } catch (WrongAnswerException wrong) {
-                return Explanations.violation(
+                return Violations.violation(
                         arguments.function(),
                         "in the election " + answered.key() + ", " + wrong.getMessage(),
                         operation);

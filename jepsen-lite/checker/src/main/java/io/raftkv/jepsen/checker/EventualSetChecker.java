@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -47,7 +49,7 @@ public final class EventualSetChecker implements Checker {
                         || add.invokedAt() > read.operation().completedAt()) {
                     String what =
                             "a read shows " + Explanations.cut(PlainJson.write(element)) + ", which was not added";
-                    return Explanations.violation("unexpected", what, read.operation());
+                    return Violations.violation("unexpected", what, read.operation());
                 }
             }
             for (int i = 0; i < missedFor.length; i++) {

@@ -42,7 +42,7 @@ public final class FencingChecker implements Checker {
             if (arguments.function().equals("acquire") && arguments.isAnswered()) {
                 Operation other = holders.put(token(arguments), operation);
                 if (other != null) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "same token", "two clients acquired the lock with the same token", other, operation);
                 }
                 newest.put(operation.completedAt(), operation);
@@ -99,13 +99,13 @@ public final class FencingChecker implements Checker {
             throw write.wrongArgument("a token");
         }
         if (write.answer() instanceof Long before && before > token) {
-            return Explanations.violation(
+            return Violations.violation(
                     "stale write",
                     "a client wrote with token " + token + " after a write with token " + before,
                     write.operation());
         }
         if (newest != null && token(new Arguments(newest.getValue())) > token) {
-            return Explanations.violation(
+            return Violations.violation(
                     "two holders",
                     "a client wrote with token " + token + " after another client had acquired the lock",
                     newest.getValue(),

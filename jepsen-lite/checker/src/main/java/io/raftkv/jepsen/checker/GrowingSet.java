@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Arguments;
@@ -141,7 +142,7 @@ final class GrowingSet {
             Read smaller = bySize.get(i - 1);
             Read larger = bySize.get(i);
             if (!larger.elements.containsAll(smaller.elements)) {
-                var verdict = Explanations.violation(
+                var verdict = Violations.violation(
                         "no order",
                         "two reads have no order, because each shows an element that the other lacks",
                         smaller.operation,

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.Arguments;
 import io.raftkv.jepsen.model.UnsuitableEventException;
@@ -54,11 +55,11 @@ public final class HandoverChecker implements Checker {
                 String outcome = answered.answer(String.class, "a text");
                 done += outcome.equals(DONE) ? 1 : 0;
                 if (outcome.equals(TOO_EARLY)) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "two holders", "a client got its turn while another still had it", answered.operation());
                 }
                 if (outcome.endsWith(LOST_PLACE)) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "lost place",
                             "a client lost its place when the one ahead of it left",
                             answered.operation());
@@ -66,7 +67,7 @@ public final class HandoverChecker implements Checker {
             } else if (answered.is(SETTLE)) {
                 Map<?, ?> answer = new Arguments(answered.operation()).answeredMap();
                 if (answer.get("waiting") instanceof List<?> waiting && !waiting.isEmpty()) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "never ends",
                             waiting.getFirst()
                                     + ", although all faults are healed and its server has answered reads for "

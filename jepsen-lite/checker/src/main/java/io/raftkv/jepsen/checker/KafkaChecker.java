@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -128,12 +130,12 @@ public final class KafkaChecker implements Checker {
         for (Entry entry : entries) {
             var message = new Sent(entry.key(), entry.message());
             if (!sent.contains(message)) {
-                return Explanations.violation("unexpected", entry + " was not sent, or refused", entry.witness());
+                return Violations.violation("unexpected", entry + " was not sent, or refused", entry.witness());
             }
             Entry there =
                     logs.computeIfAbsent(entry.key(), none -> new TreeMap<>()).putIfAbsent(entry.offset(), entry);
             if (there != null && !Objects.equals(there.message(), entry.message())) {
-                return Explanations.violation(
+                return Violations.violation(
                         "inconsistent offsets",
                         "there is both " + there + " and " + entry,
                         there.witness(),
@@ -141,7 +143,7 @@ public final class KafkaChecker implements Checker {
             }
             Entry same = places.putIfAbsent(message, entry);
             if (same != null && same.offset() != entry.offset()) {
-                return Explanations.violation(
+                return Violations.violation(
                         "duplicate", same + " is also at offset " + entry.offset(), same.witness(), entry.witness());
             }
         }
@@ -154,7 +156,7 @@ public final class KafkaChecker implements Checker {
             Entry before = last.put(List.of(entry.witness().invocation().process(), entry.key()), entry);
             if (before != null && before.offset() > entry.offset()) {
                 String what = entry + " was sent after the one at offset " + before.offset() + ", by the same client";
-                return Explanations.violation("nonmonotonic send", what, before.witness(), entry.witness());
+                return Violations.violation("nonmonotonic send", what, before.witness(), entry.witness());
             }
         }
         return null;
@@ -167,11 +169,11 @@ public final class KafkaChecker implements Checker {
             long from = next.getOrDefault(entry.key(), offset(poll.argument(), entry.key(), Long.MIN_VALUE));
             if (entry.offset() < from) {
                 String what = "a poll returns " + entry + " where offset " + from + " or a later one is due";
-                return Explanations.violation("nonmonotonic poll", what, poll.operation());
+                return Violations.violation("nonmonotonic poll", what, poll.operation());
             }
             var due = logs.getOrDefault(entry.key(), new TreeMap<>()).ceilingEntry(from);
             if (from != Long.MIN_VALUE && due != null && due.getKey() < entry.offset()) {
-                return Explanations.violation(
+                return Violations.violation(
                         "skip", "a poll skips " + due.getValue(), due.getValue().witness(), poll.operation());
             }
             next.put(entry.key(), entry.offset() + 1);
@@ -199,7 +201,7 @@ public final class KafkaChecker implements Checker {
                         String what =
                                 lost.getValue() + " was acknowledged, but no poll returns it, not even at the end ("
                                         + count + " such messages)";
-                        return Explanations.violation(
+                        return Violations.violation(
                                 UNSEEN, what, lost.getValue().witness(), poll.operation());
                     }
                 }
@@ -225,7 +227,7 @@ public final class KafkaChecker implements Checker {
                     if (offset(offsets, key, 0) > highest.getOrDefault(key, 0L)) {
                         String what = "offset " + offsets.get(key) + " of key " + Explanations.cut(String.valueOf(key))
                                 + " was never committed";
-                        return Explanations.violation("uncommitted", what, list.operation());
+                        return Violations.violation("uncommitted", what, list.operation());
                     }
                 }
             }
@@ -258,7 +260,7 @@ public final class KafkaChecker implements Checker {
         }
         return forgotten == null || empty.size() < STALE_LISTS
                 ? null
-                : Explanations.violation(
+                : Violations.violation(
                         "forgotten commit",
                         "no committed offset is ever listed, although clients asked for their own " + empty.size()
                                 + " times",

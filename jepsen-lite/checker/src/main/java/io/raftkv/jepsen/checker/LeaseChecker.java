@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.etcd.Contradiction;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
@@ -98,7 +99,7 @@ public record LeaseChecker(int keys) implements Checker {
                         && arguments.asked() instanceof Long ttl
                         && arguments.answer() instanceof Long granted
                         && granted < Math.max(1, ttl)) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "time to live", "lease " + key + " was granted for only " + granted + " s", operation);
                 }
             }
@@ -188,7 +189,7 @@ public record LeaseChecker(int keys) implements Checker {
         for (String when : List.of("now", "before")) {
             for (Map.Entry<?, ?> shown : state(read, when).entrySet()) {
                 if (!shown.getValue().equals((long) keys)) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "left behind",
                             "lease " + shown.getKey() + " has " + shown.getValue() + " of its " + keys + " keys",
                             read.operation());
@@ -198,13 +199,12 @@ public record LeaseChecker(int keys) implements Checker {
         for (Object name : state(read, "now").keySet()) {
             Lease lease = leases.get(String.valueOf(name));
             if (lease == null) {
-                return Explanations.violation(
-                        "never granted", "lease " + name + " was never granted", read.operation());
+                return Violations.violation("never granted", "lease " + name + " was never granted", read.operation());
             }
             Operation revocation = lease.revocation;
             if (revocation != null
                     && revocation.completedAt() < read.operation().invokedAt()) {
-                return Explanations.violation(
+                return Violations.violation(
                         "left behind",
                         "lease " + name + " still has keys after it was revoked",
                         revocation,
@@ -212,7 +212,7 @@ public record LeaseChecker(int keys) implements Checker {
             }
             double latest = Math.max(healedAt, lease.lastSign) + lease.ttl * NANOS_PER_SECOND + LONGEST_DELAY.toNanos();
             if (read.operation().invocation().timeNanos() > latest) {
-                return Explanations.violation(
+                return Violations.violation(
                         "never ends",
                         "lease " + name + " still has keys, more than " + LONGEST_DELAY.toSeconds()
                                 + " s after it expired",
@@ -249,7 +249,7 @@ public record LeaseChecker(int keys) implements Checker {
         boolean isTooLittle = isTooSoon(operation, renewal, query.lease.ttl - query.left - COARSE_SECONDS, history)
                 && wereClocksRight(renewal, operation, history);
         return isTooLittle
-                ? Explanations.violation(
+                ? Violations.violation(
                         "time to live",
                         "lease %s with a TTL of %d s has only %d s left soon after a renewal"
                                 .formatted(operation.invocation().key(), query.lease.ttl, query.left),
@@ -292,7 +292,7 @@ public record LeaseChecker(int keys) implements Checker {
     private static Verdict.Invalid earlyEnd(End end, Lease lease) {
         var renewal = lease.lastRenewal == null ? end.operation : lease.lastRenewal;
         double seconds = (endOf(end.operation) - renewal.invocation().timeNanos()) / NANOS_PER_SECOND;
-        return Explanations.violation(
+        return Violations.violation(
                 "early",
                 "lease %s with a TTL of %d s had already ended %.1f s after a renewal"
                         .formatted(end.lease, lease.ttl, seconds),

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.Operation;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.etcd.EtcdCall;
+import io.raftkv.jepsen.checker.explain.Explanations;
+import io.raftkv.jepsen.checker.search.Partition;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Model;

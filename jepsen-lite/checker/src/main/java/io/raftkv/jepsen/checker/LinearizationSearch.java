@@ -2,6 +2,9 @@ package io.raftkv.jepsen.checker;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.jepsen.checker.search.Partition;
+import io.raftkv.jepsen.checker.search.States;
+import io.raftkv.jepsen.checker.search.VisitedConfigurations;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Action;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.History;
 import java.util.List;

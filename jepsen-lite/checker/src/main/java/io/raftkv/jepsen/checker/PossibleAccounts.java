@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Accounts;
 import io.raftkv.jepsen.model.EtcdMessage;
@@ -220,7 +221,7 @@ final class PossibleAccounts {
                 .distinct()
                 .limit(3)
                 .collect(Collectors.joining(" or "));
-        return Explanations.violation(
+        return Violations.violation(
                 "accounts",
                 "the answer to " + step.function() + " does not follow from the changes of users and roles, which give "
                         + answers,

@@ -1,5 +1,19 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.etcd.AlarmAnswers;
+import io.raftkv.jepsen.checker.etcd.Contradiction;
+import io.raftkv.jepsen.checker.etcd.Difference;
+import io.raftkv.jepsen.checker.etcd.EtcdCall;
+import io.raftkv.jepsen.checker.etcd.Hashes;
+import io.raftkv.jepsen.checker.etcd.LeaseAnswers;
+import io.raftkv.jepsen.checker.etcd.Malformed;
+import io.raftkv.jepsen.checker.etcd.OldRevisions;
+import io.raftkv.jepsen.checker.etcd.PossibleStore;
+import io.raftkv.jepsen.checker.etcd.Repetitions;
+import io.raftkv.jepsen.checker.etcd.Revisions;
+import io.raftkv.jepsen.checker.etcd.Unnumbered;
+import io.raftkv.jepsen.checker.etcd.WatchedEvents;
+import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -12,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -86,7 +101,7 @@ final class Reconstruction {
     Verdict verdict() {
         Contradiction found = contradiction();
         if (found != null) {
-            return found.verdict();
+            return new Verdict.Invalid(found.explanation(), Set.of(found.kind()), Explanations.events(found.proof()));
         }
         return gaveUp == null
                 ? new Verdict.Valid(
@@ -99,7 +114,9 @@ final class Reconstruction {
     Linearizability judge() {
         Contradiction found = contradiction();
         if (found != null) {
-            return found.notLinearizable();
+            var wrong = found.call().operation();
+            return new Linearizability.NotLinearizable(
+                    wrong.completedAt() + 1, wrong, List.of(), List.of(), found.explanation());
         }
         return gaveUp == null ? new Linearizability.Linearizable() : new Linearizability.Unknown(gaveUp);
     }

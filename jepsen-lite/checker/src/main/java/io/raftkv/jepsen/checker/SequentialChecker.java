@@ -2,7 +2,10 @@ package io.raftkv.jepsen.checker;
 
 import static java.util.Objects.requireNonNull;
 
-import io.raftkv.jepsen.checker.Dependency.Kind;
+import io.raftkv.jepsen.checker.explain.Explanations;
+import io.raftkv.jepsen.checker.txn.Dependency;
+import io.raftkv.jepsen.checker.txn.Dependency.Kind;
+import io.raftkv.jepsen.checker.txn.DependencyGraph;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -59,7 +62,7 @@ public final class SequentialChecker implements Checker {
         var order = new Order(accesses);
         for (Access access : accesses) {
             if (access.read() != null && access.read().value() != null && !order.writers.containsKey(access.read())) {
-                return Explanations.violation(
+                return Violations.violation(
                         "unwritten",
                         "a value was read that was never written, or whose write failed",
                         access.operation());

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.checker.explain.Answered;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ public final class UniqueIdsChecker implements Checker {
         for (Answered generated : Answered.in(history)) {
             Operation earlier = first.putIfAbsent(generated.answer(), generated.operation());
             if (earlier != null) {
-                return Explanations.violation("duplicate", "an id was generated twice", earlier, generated.operation());
+                return Violations.violation("duplicate", "an id was generated twice", earlier, generated.operation());
             }
         }
         return first.isEmpty()

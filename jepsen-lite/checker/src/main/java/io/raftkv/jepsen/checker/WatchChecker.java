@@ -170,7 +170,7 @@ public final class WatchChecker implements Checker {
             Shown before = shown.byRevision.putIfAbsent(next - 1, complete);
             return before == null || before.events.equals(complete.events)
                     ? null
-                    : Explanations.violation(
+                    : Violations.violation(
                             "different",
                             "two watches showed different events of revision " + (next - 1) + ": " + before.events
                                     + " and " + complete.events,
@@ -179,7 +179,7 @@ public final class WatchChecker implements Checker {
         }
 
         private Verdict.Invalid wrong(String kind, String what) {
-            return Explanations.violation(kind, "a watch " + what, watch.operation());
+            return Violations.violation(kind, "a watch " + what, watch.operation());
         }
     }
 
@@ -203,7 +203,7 @@ public final class WatchChecker implements Checker {
                         .forEach(value -> byValue.put(value, write));
                 var events = write.answer() instanceof Long revision ? byRevision.get(revision) : null;
                 if (events != null && events.events.stream().noneMatch(event -> isOf(write, event))) {
-                    return Explanations.violation(
+                    return Violations.violation(
                             "lost",
                             "an acknowledged write is not among the events of its revision",
                             write.operation(),
@@ -216,7 +216,7 @@ public final class WatchChecker implements Checker {
                     boolean isKnown =
                             write != null && write.operation().outcome() != EventType.FAIL && isOf(write, event);
                     if (event.getFirst().equals(PUT) && !isKnown) {
-                        return Explanations.violation(
+                        return Violations.violation(
                                 "never written", "a watch showed " + event + ", which was never written", shown.watch);
                     }
                 }

@@ -1,7 +1,8 @@
 package io.raftkv.jepsen.checker;
 
-import io.raftkv.jepsen.checker.ObservedTransaction.Append;
-import io.raftkv.jepsen.checker.ObservedTransaction.Read;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction.Append;
+import io.raftkv.jepsen.checker.txn.ObservedTransaction.Read;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Action;
 import io.raftkv.jepsen.model.Model;

@@ -89,7 +89,8 @@ public final class ResponseMemory {
         return build(attempt, new Reservation(0));
     }
 
-    private <T> CompletableFuture<T> build(Function<ResponseLimit, CompletableFuture<T>> attempt, Reservation reservation) {
+    private <T> CompletableFuture<T> build(
+            Function<ResponseLimit, CompletableFuture<T>> attempt, Reservation reservation) {
         return attempt.apply(reservation)
                 .whenComplete((response, failure) -> reservation.finish(failure == null))
                 .exceptionallyCompose(failure -> {

@@ -29,7 +29,8 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
     private final List<X509CRL> revoked;
     private final List<String> hostnames;
 
-    private AcceptedCertificates(X509ExtendedTrustManager caCertificates, List<X509CRL> revoked, List<String> hostnames) {
+    private AcceptedCertificates(
+            X509ExtendedTrustManager caCertificates, List<X509CRL> revoked, List<String> hostnames) {
         this.caCertificates = caCertificates;
         this.revoked = revoked;
         this.hostnames = hostnames;

@@ -106,7 +106,11 @@ public final class Forwarder implements AutoCloseable {
         var its = limits.computeIfAbsent(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name()));
         return its.interceptCall(call, headers, (open, same) -> {
             var relay = new Relay<Q>(
-                    (ServerCall<Q, Object>) open, headers, table.clusterIdOf(keyspace), new Search(keyspace), backpressureNotices);
+                    (ServerCall<Q, Object>) open,
+                    headers,
+                    table.clusterIdOf(keyspace),
+                    new Search(keyspace),
+                    backpressureNotices);
             relay.start();
             return relay;
         });

@@ -82,7 +82,12 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private CompletableFuture<?> passed = CompletableFuture.completedFuture(null);
 
     /** Prepares a call for the keyspace with this cluster id. */
-    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search, BackpressureNotices backpressureNotices) {
+    Relay(
+            ServerCall<Q, Object> client,
+            Metadata headers,
+            long clusterId,
+            Forwarder.Search search,
+            BackpressureNotices backpressureNotices) {
         this.client = client;
         this.headers = headers;
         this.search = search;

@@ -18,9 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MistakesTest {
 
     static List<Mistake> shown() {
-        return Mistakes.ALL.stream()
-                .filter(bug -> !bug.example().isEmpty())
-                .toList();
+        return Mistakes.ALL.stream().filter(bug -> !bug.example().isEmpty()).toList();
     }
 
     /** Three of them in each build, because each is compiled anew; all of them together with the tests of the page. */

@@ -183,8 +183,7 @@ class PageTest {
     @MethodSource("bugs")
     void brokenRuleLeadsToABrokenGuarantee(Mistake bug) throws IOException {
         browser.evaluate("open({size: '3', mistake: '" + bug.id() + "', actions: []}, 0)");
-        assertThat(browser.text("#why h2"))
-                .isEqualToIgnoringCase(bug.title().replaceAll(" \\(.*\\)$", ""));
+        assertThat(browser.text("#why h2")).isEqualToIgnoringCase(bug.title().replaceAll(" \\(.*\\)$", ""));
         browser.click("[data-key=example]");
         browser.press("End", 35);
         assertThat(browser.text(".broken h2")).endsWith("is broken");

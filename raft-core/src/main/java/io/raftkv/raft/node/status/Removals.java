@@ -64,8 +64,7 @@ public final class Removals {
     /** Whether this server was removed. Called in each turn. */
     boolean includesSelf() {
         if (isRefusedByPeer && raft.leader() != 0) {
-            isRefusedByPeer =
-                    false; // ignore the refusal while there is a leader; a peer that is right will repeat it
+            isRefusedByPeer = false; // ignore the refusal while there is a leader; a peer that is right will repeat it
         }
         boolean wasRemoved = isRemoved;
         isRemoved = isRefusedByPeer

@@ -102,10 +102,7 @@ final class FaultText {
                 new Fault.ClockDrift(
                         words.nextTarget(),
                         readNumber(
-                                words.next(),
-                                PARTS_PER_MILLION,
-                                -SimulatedClock.MAX_LOST,
-                                SimulatedClock.MAX_GAINED));
+                                words.next(), PARTS_PER_MILLION, -SimulatedClock.MAX_LOST, SimulatedClock.MAX_GAINED));
             case "clock-jump" -> new Fault.ClockJump(words.nextTarget(), readDuration(words.next()));
             case "clock-freeze" -> new Fault.ClockFreeze(words.nextTarget());
             case "clock-strobe" ->

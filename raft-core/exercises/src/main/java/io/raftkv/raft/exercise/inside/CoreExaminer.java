@@ -57,7 +57,8 @@ public final class CoreExaminer implements Examiner {
     @Override
     public Film film(Trial trial, List<Step> lead) {
         var take = new TrialTrace(lead);
-        if (TraceRecorder.film(take, () -> run(trial, event -> narrate(event, take))).isEmpty()) {
+        if (TraceRecorder.film(take, () -> run(trial, event -> narrate(event, take)))
+                .isEmpty()) {
             take.passed();
         }
         return take;
@@ -83,7 +84,8 @@ public final class CoreExaminer implements Examiner {
 
     private static Failure failure(Trial trial, Throwable thrown) {
         Failure plain = classify(trial, thrown);
-        return new Failure(plain.trial(), plain.symptom(), plain.guarantee(), plain.what() + TraceRecorder.noteOnBoxes());
+        return new Failure(
+                plain.trial(), plain.symptom(), plain.guarantee(), plain.what() + TraceRecorder.noteOnBoxes());
     }
 
     private static Failure classify(Trial trial, Throwable thrown) {
@@ -163,7 +165,8 @@ public final class CoreExaminer implements Examiner {
         } catch (IllegalArgumentException impossible) {
             if (Stream.of(impossible.getStackTrace())
                     .anyMatch(frame -> frame.getClassName().equals(Raft.class.getName()))) {
-                throw new TraceRecorder.Crash(TraceRecorder.describe(impossible)); // at a restart, which no guard watches
+                throw new TraceRecorder.Crash(
+                        TraceRecorder.describe(impossible)); // at a restart, which no guard watches
             }
             return false;
         }
@@ -175,8 +178,8 @@ public final class CoreExaminer implements Examiner {
         try {
             return searchStates(search, hasPreVote);
         } catch (RuntimeException | Error atAStart) { // no guard watches a constructor or a static initializer
-            return Optional.of(
-                    new Failure(Optional.empty(), Symptom.CRASH, "", "a server stops: " + TraceRecorder.describe(atAStart)));
+            return Optional.of(new Failure(
+                    Optional.empty(), Symptom.CRASH, "", "a server stops: " + TraceRecorder.describe(atAStart)));
         }
     }
 

@@ -383,8 +383,7 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
         return new WrongSolution(exercise, misunderstanding, method, rule, List.of(change));
     }
 
-    private static WrongSolution of(
-            String exercise, String misunderstanding, String method, String rule, Mistake bug) {
+    private static WrongSolution of(String exercise, String misunderstanding, String method, String rule, Mistake bug) {
         return new WrongSolution(exercise, misunderstanding, method, rule, bug.changes());
     }
 

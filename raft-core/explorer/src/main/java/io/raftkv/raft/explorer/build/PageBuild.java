@@ -48,9 +48,8 @@ public final class PageBuild {
 
     String page(Map<String, String> recordings) throws IOException {
         var code = code();
-        List<Mistake> bugs = plantable(Mistakes.ALL.stream()
-                .filter(bug -> !bug.example().isEmpty())
-                .toList());
+        List<Mistake> bugs = plantable(
+                Mistakes.ALL.stream().filter(bug -> !bug.example().isEmpty()).toList());
         var changes = new ArrayList<>(MutantCore.changes(project, bugs));
         if (FOR_BROWSERS.source(project).contains(FOR_BROWSERS.oldText())) {
             changes.add(FOR_BROWSERS);
