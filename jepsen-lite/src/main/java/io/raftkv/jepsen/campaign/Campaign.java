@@ -268,6 +268,8 @@ public final class Campaign {
         }
         if (!isSearch || !run.isSimulated() || result.isViolated()) { // a search has thousands of simulated runs
             ci.add(result, run.seconds(), report.again(run.world()));
+            run.availability()
+                    .ifPresent(times -> ci.addNote("seed " + result.spec().seed() + ": " + times));
             run.warnings().forEach(warning -> ci.addNote("seed " + result.spec().seed() + ": " + warning));
         }
         if (run.isReal() || result.isViolated()) {

@@ -9,7 +9,9 @@ import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.raft.sim.Fault;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -71,6 +73,23 @@ record FinishedRun(World world, TestResult result, double seconds) {
     boolean tookEffect(String fault) {
         return world.hasStruck(fault)
                 && !result.schedule().nemesesWithoutTime(result.spec().time()).contains(fault);
+    }
+
+    /** Whether its checks could have noticed a missing fsync. */
+    boolean hasSurvivedPowerLoss() {
+        return wasChecked()
+                && result.schedule().steps().stream()
+                        .anyMatch(step -> step.fault() instanceof Fault.PowerLoss && tookEffect(step.nemesis()));
+    }
+
+    /** The times after which a system that has kept its claim took writes again; empty for all other runs. */
+    Optional<String> availability() {
+        return result.findings().stream()
+                .filter(finding -> isReal()
+                        && finding.check().equals("availability")
+                        && finding.verdict() instanceof Verdict.Valid)
+                .map(finding -> finding.check() + ": " + finding.verdict().explanation())
+                .findFirst();
     }
 
     boolean hasStuckServer() {

@@ -99,6 +99,7 @@ public record RunReport(
         outcome.printSummary(out, run.seconds());
         if (run.world() instanceof RealRun real) {
             out.println("  " + real.faultSummary());
+            run.availability().ifPresent(times -> out.println("  " + times));
             run.warnings().forEach(warning -> out.println("  " + warning));
         }
         if (isOfSearch && !run.result().isViolated()) {

@@ -20,6 +20,9 @@ final class Tally {
     private long operations;
     private String lastDoubt = "";
 
+    /** In the simulation, power loss is a fault like any other, which the plan accounts for. */
+    private boolean lacksPowerLoss = true;
+
     Tally(Coverage coverage) {
         this.coverage = coverage;
     }
@@ -27,6 +30,7 @@ final class Tally {
     synchronized void add(FinishedRun run) {
         coverage.add(run);
         runs++;
+        lacksPowerLoss = lacksPowerLoss && !run.isSimulated() && !run.hasSurvivedPowerLoss();
         good += run.result().isGood() ? 1 : 0;
         checked += run.wasChecked() ? 1 : 0;
         warned += run.warnings().isEmpty() ? 0 : 1;
@@ -83,6 +87,7 @@ final class Tally {
                         ? ""
                         : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())
                 + (warned == 0 ? "" : "; " + warned + " with warnings")
+                + (lacksPowerLoss && good > 0 ? "; durability under power loss was not tested" : "")
                 + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
                 + (untried.isEmpty() ? "" : "; left untried: " + untried)
                 + (good == 0 && incidents.isEmpty() ? "; " + lastDoubt : "");

@@ -69,6 +69,9 @@ public final class LoopDisks {
     /** The files of each disk before its server first started. */
     private final Map<Path, StoredFiles> disks = new HashMap<>();
 
+    /** The bytes that were left on each full disk. */
+    private final Map<Path, Long> full = new HashMap<>();
+
     private LoopDisks(@Nullable Process script) {
         this.script = script;
     }
@@ -151,6 +154,9 @@ public final class LoopDisks {
         request("cut " + disk.getFileName());
         boolean isLost = hasCanary && canary.toFile().length() == 0;
         TempDirectory.delete(canary);
+        if (full.containsKey(disk)) {
+            fill(disk, full.get(disk)); // what was lost has left free space
+        }
         return isUsed && isLost;
     }
 
@@ -166,17 +172,17 @@ public final class LoopDisks {
     /** Fills a disk, and returns whether only {@code freeBytes} are left, give or take a block. */
     public synchronized boolean fill(Path disk, long freeBytes) {
         File filler = filesOf(disk).directory().resolve(FILLER).toFile();
+        full.put(disk, freeBytes);
         for (int attempt = 0; attempt < FILL_ATTEMPTS; attempt++) {
             long excess = disk.toFile().getUsableSpace() - freeBytes;
             if (excess < BLOCK_BYTES) {
                 return filler.exists();
             }
-            // fallocate fails if the server takes some of the space first. The fsync lets the fault outlast a power
-            // loss.
+            // fallocate fails if the server takes some of the space first.
             Shell.run(
                     "sh",
                     "-c",
-                    "fallocate -l \"$1\" \"$0\"; sync \"$0\"",
+                    "fallocate -l \"$1\" \"$0\"; true",
                     filler.toString(),
                     Long.toString(filler.length() + excess));
         }
@@ -185,7 +191,7 @@ public final class LoopDisks {
 
     /** Undoes {@link #fill}, if that was called. */
     public synchronized void free(Path disk) {
-        if (disks.containsKey(disk) && Files.exists(disk.resolve(FILLER))) {
+        if (full.remove(disk) != null) {
             TempDirectory.delete(disk.resolve(FILLER));
             Shell.run("sync", disk.toString()); // or a power loss would bring the file back
         }

@@ -72,11 +72,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
                         : workloadsOf(options.program()).stream()
                                 .filter(name -> nemesis == null || fits(name, nemesis))
                                 .toList(),
-                nemesis != null
-                        ? List.of(nemesis)
-                        : ProcessWorld.provider().possibleFaults(options).stream()
-                                .filter(name -> !MOUNTING.contains(name))
-                                .toList());
+                nemesis != null ? List.of(nemesis) : ProcessWorld.provider().possibleFaults(options));
     }
 
     /**

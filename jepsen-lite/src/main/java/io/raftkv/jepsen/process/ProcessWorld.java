@@ -20,7 +20,7 @@ public final class ProcessWorld {
         /** See {@link ProcessWorld#of}. */
         World open(Plan plan, ProcessOptions options, Consumer<String> progress, boolean onlyLogsOfViolation);
 
-        /** The names of the nemeses whose faults are all possible with these servers. Starts no server. */
+        /** The names of the nemeses whose faults are all possible with these servers, and mount nothing. Starts no server. */
         List<String> possibleFaults(ProcessOptions options);
     }
 

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.sim.Fault;
@@ -93,7 +94,11 @@ public record TestSpec(
                 "workload",
                 workload,
                 KeyspacesWorkload.NAME + " for the faults " + nemesis);
-        Nemeses.parse(nemesis);
+        require(
+                Nemeses.names(nemesis).stream().noneMatch(SystemNemeses::has) || program != null,
+                "nemesis",
+                nemesis,
+                "without the faults that need --system");
         int maxNodes = program == null ? MAX_NODES : MAX_PROGRAMS;
         require(nodes >= 1 && nodes <= maxNodes, "nodes", nodes, "1 to " + maxNodes);
         require(clients >= 1, "clients", clients, "at least 1");
@@ -192,6 +197,9 @@ public record TestSpec(
 
     /** Tests of programs are often short, so the last fault may last until the end. */
     private Schedule faultsOf(NodeProgram tested, Nemesis nemesis, RandomGenerator random) {
+        if (nemesis instanceof SystemNemeses.WholeRun) {
+            return nemesis.schedule(random, nodes, time);
+        }
         double stretch =
                 tested.faultInterval().isZero() ? 1 : tested.faultInterval().toMillis() / USUAL_INTERVAL_MILLIS;
         var length = Duration.ofMillis((long) (time.toMillis() / stretch)).plus(BEYOND_THE_END);

@@ -63,6 +63,7 @@ public final class ProcessSelfTests implements ProcessWorld.Provider {
         try {
             return Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
                     .map(Nemesis::name)
+                    .filter(name -> !ProcessDraw.MOUNTING.contains(name))
                     .filter(name ->
                             run.whyImpossible(any.nemesis(name).schedule()).isEmpty())
                     .toList();

@@ -144,7 +144,7 @@ public record SystemDescription(
                 .collect(Collectors.joining("+"));
     }
 
-    /** The usual length of a run. A failover needs outages that outlast the claim. */
+    /** The usual length of a run. The outages of {@code rolling-outage} must outlast the claim. */
     public Duration lengthOf(String nemesis, int nodes) {
         return writesResumeWithin != null && Nemeses.names(nemesis).contains(SystemNemeses.ROLLING_OUTAGE)
                 ? SystemNemeses.lengthOfRollingOutage(nodes, writesResumeWithin.plus(BEYOND_THE_CLAIM))

@@ -17,6 +17,7 @@ import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.system.SystemServers.Impairment;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;
+import io.raftkv.raft.sim.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Says which faults a described system can get, and injects those of its disks. For the thread of the faults. */
@@ -39,6 +41,7 @@ final class SystemFaults implements TargetFaults {
     private final OperatorFaults operator;
     private final MajorityMonitor monitor;
     private final Recorder recorder;
+    private final Consumer<String> progress;
     private final RandomGenerator random;
     private final Map<Long, StoredFiles> files = new HashMap<>();
 
@@ -55,6 +58,7 @@ final class SystemFaults implements TargetFaults {
         this.operator = operator;
         this.monitor = monitor;
         this.recorder = run.recorder();
+        this.progress = run.progress();
         this.random = new SplittableRandom(run.plan().spec().seed());
     }
 
@@ -96,7 +100,7 @@ final class SystemFaults implements TargetFaults {
     @Override
     public boolean inject(Fault fault, Runnable onLateHit) {
         return switch (fault) {
-            case Fault.PowerLoss(var target) -> servers.cutPower(target);
+            case Fault.PowerLoss(var target) -> cutPower(target);
             case Fault.DiskFull(var target, var free) -> each(servers, target, id -> fill(id, free));
             case Fault.HealDisk(var target) -> each(servers, target, id -> done(() -> free(id)));
             case Fault.DiskCorrupt(var target, var prefix) ->
@@ -116,6 +120,14 @@ final class SystemFaults implements TargetFaults {
         } else if (each(servers, action.actionTarget(), id -> damage(id, Damage.TRUNCATION, Optional.empty()))) {
             onHit.run();
         }
+    }
+
+    private boolean cutPower(Target target) {
+        if (files.values().stream().allMatch(each -> each.changed().isEmpty())) {
+            progress.accept(
+                    "no server has changed a file in ${dir} since the clients began, and a power loss affects no others");
+        }
+        return servers.cutPower(target);
     }
 
     private StoredFiles filesOf(long id) {

@@ -105,6 +105,7 @@ class SystemIT {
 
         assertThat(printed.text()).contains("took effect: kill 1 of 1, pause 1 of 1, primaries 1 of 1");
         assertThat(printed.status()).as(printed.text()).isZero();
+        assertThat(report("summary.md")).contains("durability under power loss was not tested");
         assertThat(report("history.jsonl")).contains("the client ended with exit status");
         assertThat(report("logs/n2.log")).contains("'eth0'").doesNotContain("bridge");
     }
@@ -286,6 +287,7 @@ class SystemIT {
                 run(system(CLIENT, "env: {BUG: " + bug + "}"), "4000ms power-loss-all start power-loss all\n");
 
         assertThat(printed.text()).contains(text);
+        assertThat(report("summary.md")).doesNotContain("was not tested");
         assertThat(printed.status()).as(printed.text()).isEqualTo(status);
     }
 

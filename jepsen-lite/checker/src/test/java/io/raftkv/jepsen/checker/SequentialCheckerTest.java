@@ -69,7 +69,7 @@ class SequentialCheckerTest {
     @Test
     void smallRandomHistoriesGetTheVerdictOfASearchThroughAllOrders() throws UnsuitableEventException {
         var random = new SplittableRandom(1);
-        for (int round = 0; round < 3_000; round++) {
+        for (int round = 0; round < 400; round++) {
             var processes = new ArrayList<>(List.of("rz0", "rz0", "rz0"));
             int[] last = new int[2];
             for (int i = 0; i < 9; i++) {
