@@ -72,6 +72,8 @@ public final class LoopDisks {
     /** The bytes that were left on each full disk. */
     private final Map<Path, Long> full = new HashMap<>();
 
+    private String failure = "";
+
     private LoopDisks(@Nullable Process script) {
         this.script = script;
     }
@@ -189,8 +191,15 @@ public final class LoopDisks {
         return false;
     }
 
-    /** Undoes {@link #fill}, if that was called. */
+    /**
+     * Undoes {@link #fill}, if that was called.
+     *
+     * @throws HarnessException if an earlier error has unmounted the disks, so that servers would be accused of losing their files
+     */
     public synchronized void free(Path disk) {
+        if (!failure.isEmpty()) {
+            throw new HarnessException(failure);
+        }
         if (full.remove(disk) != null) {
             TempDirectory.delete(disk.resolve(FILLER));
             Shell.run("sync", disk.toString()); // or a power loss would bring the file back
@@ -226,7 +235,8 @@ public final class LoopDisks {
                     .flush();
             awaitAnswer();
         } catch (IOException e) {
-            throw new HarnessException("the disks are no longer mounted: " + e.getMessage(), e);
+            failure = "the disks are no longer mounted: " + e.getMessage();
+            throw new HarnessException(failure, e);
         }
     }
 
@@ -235,7 +245,8 @@ public final class LoopDisks {
         var printed = new ArrayList<String>();
         for (String line = output.readLine(); !"done".equals(line); line = output.readLine()) {
             if (line == null) {
-                throw new HarnessException("cannot mount a disk: " + String.join("; ", printed));
+                failure = "cannot mount a disk: " + String.join("; ", printed);
+                throw new HarnessException(failure);
             }
             printed.add(line.strip());
         }
