@@ -400,7 +400,7 @@ final class RunCommand extends Subcommand {
                         .map(SelfTest::check)
                         .toList());
         Campaign campaign = searchOf(title, flags.seed(), within == null ? USUAL_SEARCH : within, plan);
-        // The faults or the workload that the user has chosen may be impossible with processes.
+        // Add runs with real processes, unless the user has chosen something that may be impossible with them.
         if (!isGiven("--world")
                 && !isGiven("--nemesis")
                 && (workload == null || !Workloads.create(workload).isOnlySimulated())) {

@@ -29,8 +29,8 @@ final class KeyspaceMistakes {
                     3,
                     ofServer(
                             "catalog.Catalog",
-                            "2 * absent >= keyspace.founders().size()",
-                            "keyspace.founders().isEmpty()")),
+                            "2 * absent >= keyspace.initialMembers().size()",
+                            "keyspace.initialMembers().isEmpty()")),
             Mutant.of(
                     "the journal acknowledges entries without forcing them",
                     trial("power-loss-all"),

@@ -177,7 +177,7 @@ final class ServiceMistakes {
                     "a read of a recently written key needs no right",
                     Trial.DRAWN,
                     1,
-                    ofServer("state.KeyReads", "new Access(rights, caller).require(request);", "")),
+                    ofServer("state.KeyReads", "new Access(permissions, caller).require(request);", "")),
             Mutant.of(
                     "a watch goes on after its user has lost the right",
                     Trial.DRAWN,

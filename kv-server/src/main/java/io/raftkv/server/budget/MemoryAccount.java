@@ -98,7 +98,7 @@ public final class MemoryAccount {
     }
 
     /** The server is itself the reason why the client does not read, so its timeout restarts. Any thread may call it. */
-    public void excuse() {
+    public void noteBackpressure() {
         progress(PROGRESS_BYTES);
     }
 

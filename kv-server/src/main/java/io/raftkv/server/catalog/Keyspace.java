@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param wantedReplicas how many replicas it should have
  * @param quotaBytes the maximum size of its store; 0 for that of the first keyspace
  * @param initialMembers the first configuration of its group, as machines by server id. Empty until the controller has placed
- *     the keyspace; changes only while it {@linkplain Catalog#needsInitialMembers needs founders}
+ *     the keyspace; changes only while it {@linkplain Catalog#needsInitialMembers needs new ones}
  * @param replicas at most one for each machine, from the oldest to the newest
  * @param leader the replica that has last reported that it leads; 0 if none has, or if it has left
  * @param term the term of that report; 0 until the keyspace has had a leader

@@ -27,7 +27,7 @@ public record MemberDirectory(
 
     /**
      * The members as this one currently knows them. The configuration is read after the retired ids. An id is retired
-     * only while or after it belongs to a member, so this order never mistakes a member that is just being added for a
+     * only while or after it belongs to a member, so this order never takes a member that is just being added for a
      * former one.
      */
     public CompletableFuture<Roster> known() {

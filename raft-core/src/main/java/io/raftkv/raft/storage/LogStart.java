@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The file that says where the log begins after a snapshot has replaced its first entries. As long as the log is
- * complete, there is no such file. It is written before any entry is deleted, so recovery never mistakes deleted
+ * complete, there is no such file. It is written before any entry is deleted, so recovery never takes deleted
  * entries for missing ones.
  *
  * <p>It also announces a {@link LogReset}. The atomic replacement of this file is the moment at which the old log

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class PaperTablesTest {
 
     private static final Path TABLES = Path.of("src/main/java/io/raftkv/raft/core/README.md");
-    private static final Pattern LINK = Pattern.compile("\\[`([\\w.]+)`]\\((?:\\.\\./(\\w+)/)?(\\w+)\\.java\\)");
+    private static final Pattern LINK = Pattern.compile("\\[`([\\w.]+)`]\\((?:\\.\\./([\\w/]+)/)?(\\w+)\\.java\\)");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (.*?) \\| (.*) \\|$");
 
     private static final List<String> FIGURE_2 = List.of(
@@ -112,7 +112,8 @@ class PaperTablesTest {
     }
 
     private static boolean exists(MatchResult link) {
-        String packageName = "io.raftkv.raft." + (link.group(2) == null ? "core" : link.group(2));
+        String packageName = "io.raftkv.raft."
+                + (link.group(2) == null ? "core" : link.group(2).replace('/', '.'));
         return link.group(1).split("\\.")[0].equals(link.group(3)) && exists(packageName, link.group(1));
     }
 

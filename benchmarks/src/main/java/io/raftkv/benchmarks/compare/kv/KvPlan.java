@@ -112,7 +112,7 @@ record KvPlan(
         return new Case(workload.title(), WARM_UP_CLIENTS);
     }
 
-    /** The targets of this project's server, for both load generators. */
+    /** The performance goals of this project's server, which apply to each load generator. */
     static List<ComparisonTarget> targets() {
         var ofOne = List.of(
                 target(firstPuts(WARM_UP_CLIENTS), Metric.THROUGHPUT, 1),

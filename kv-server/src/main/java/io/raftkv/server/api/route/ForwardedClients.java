@@ -50,10 +50,10 @@ final class ForwardedClients {
     }
 
     /** The machine that forwards the calls of this client delays their responses itself; see {@link BackpressureNotices}. */
-    synchronized void excuse(String address) {
+    synchronized void noteBackpressure(String address) {
         var client = clients.get(address);
         if (client != null) {
-            client.account().excuse();
+            client.account().noteBackpressure();
         }
     }
 

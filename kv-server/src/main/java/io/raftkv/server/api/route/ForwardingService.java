@@ -91,13 +91,13 @@ public final class ForwardingService implements BindableService {
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(ForwardingGrpc.SERVICE_NAME)
                 .addMethod(CALL, this::call)
-                .addMethod(ForwardingGrpc.getExcuseMethod(), ServerCalls.asyncUnaryCall(this::excuse))
+                .addMethod(ForwardingGrpc.getExcuseMethod(), ServerCalls.asyncUnaryCall(this::noteBackpressure))
                 .addMethod(ForwardingGrpc.getPageMethod(), ServerCalls.asyncUnaryCall(this::page))
                 .build();
     }
 
-    private void excuse(ExcuseRequest request, StreamObserver<ExcuseAnswer> observer) {
-        request.getClientsList().forEach(origin -> clients.excuse(addressOf(attributesOf(origin))));
+    private void noteBackpressure(ExcuseRequest request, StreamObserver<ExcuseAnswer> observer) {
+        request.getClientsList().forEach(origin -> clients.noteBackpressure(addressOf(attributesOf(origin))));
         observer.onNext(ExcuseAnswer.getDefaultInstance());
         observer.onCompleted();
     }

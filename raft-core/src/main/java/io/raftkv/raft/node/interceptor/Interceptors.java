@@ -5,12 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that changes what the core receives or sends, in the order in which a message and its response pass it. The core's
- * {@code README.md} says why each is safe.
+ * {@code README.md} says why each is safe. {@code Pipeline.start} puts the first before the inbox, the {@code ConsensusLoop} calls the
+ * methods below for the next three, and {@code EffectDispatcher.write} calls the last.
  *
  * @param wipedServer drops all messages until a server without data is confirmed to be new, before they reach the {@code Inbox}
  * @param lostEntries drops the rejections of a follower that has lost acknowledged entries
  * @param space drops entries and refuses proposals that do not fit on the disk
- * @param pacing withholds ticks while an idle group quiesces
+ * @param pacing withholds ticks while an idle group quiesces; see {@link Quiescence}
  * @param acks drops repeated acknowledgements, and confirms a round of reads without waiting for the disk
  */
 public record Interceptors(

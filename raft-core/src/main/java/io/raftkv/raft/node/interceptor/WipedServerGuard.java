@@ -234,7 +234,7 @@ public final class WipedServerGuard implements Transport.Introductions {
     @Override
     public boolean hasEmptyLog() {
         RaftStatus now = status.get();
-        // A log that begins after entry 1 is that of a restored backup.
+        // Empty means that it never had an entry. The new log of a restored backup begins at index 2.
         return now.lastLogIndex() < now.firstLogIndex() && now.firstLogIndex() <= 2;
     }
 

@@ -87,7 +87,7 @@ final class ConsensusLoop<R> implements LoopBody {
         }
     }
 
-    /** Fires the timers that are due. Returns true if the node is idle and stops its timers instead. */
+    /** Fires the timers that are due, and lets a leader with a full disk hand over. Returns true if the node is idle and stops its timers instead. */
     private boolean tickUnlessQuiescent(long now) {
         boolean quiesces = interceptors.withholdsTicks(now, requests.pending() > 0 || dispatcher.isWriting());
         dispatcher.watchFreeSpace(!quiesces);
@@ -122,7 +122,9 @@ final class ConsensusLoop<R> implements LoopBody {
     private void publish(long now) {
         status.announceMembers();
         interceptors.wipedServer().observe(raft.log());
-        requests.setRemoved(status.publish(now));
+        boolean isRemoved = status.isRemoved();
+        requests.setRemoved(isRemoved);
+        status.publish(now, isRemoved);
     }
 
     /** Passes one input to the core. Its effects are collected until the next dispatch. */

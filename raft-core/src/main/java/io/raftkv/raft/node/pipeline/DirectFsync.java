@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log of a node that is alone in its process. Each fsync blocks the log writer, and is timed for the operator. */
+/** Fsyncs the log of a node that is alone in its process. Each fsync blocks the log writer, and is timed for the operator. */
 final class DirectFsync implements LogFsync {
 
     /** The total time of the finished fsyncs, and the begin of the current one if there is one. */

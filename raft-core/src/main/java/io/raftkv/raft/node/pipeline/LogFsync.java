@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How the {@link LogWriter}'s writes become durable: by an fsync of the node's {@link DirectFsync}, or in the journal that the
+ * How the {@link LogWriter}'s writes become durable: by an fsync of the node's own log ({@link DirectFsync}), or in the journal that the
  * groups of a host share ({@link JournalFsync}). Only the latter needs the methods that have a default.
  */
 interface LogFsync {

@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Creates, connects, starts and closes the parts of a node, and passes the calls of {@code RaftNode} to them. It makes no decisions. */
+/** Creates, connects, starts and closes the parts of a node, and passes the calls of {@code RaftNode} to them. */
 public final class Pipeline<R> {
 
     /**
@@ -237,6 +237,7 @@ public final class Pipeline<R> {
 
     /** The core counts as started this much earlier, and so its first election comes sooner. */
     private static long headStartNanos(RaftNodeConfig config, Environment environment) {
+        // With leases, this server may have promised before its restart to elect nobody for an election timeout.
         boolean mayHavePromised = config.raft().readPolicy() instanceof ReadPolicy.Lease;
         return mayHavePromised ? 0 : environment.headStart().toNanos();
     }

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposals of this server's clients, from their arrival until their entry is applied here or they fail. Each
+ * The proposals of this server's clients, from their arrival until their entry is applied here or they fail. This class
+ * fails their futures; the {@code Applier} completes the successful ones. Each
  * proposal takes effect at most once, so it is sent again only if it certainly has had no effect:
  *
  * <ul>

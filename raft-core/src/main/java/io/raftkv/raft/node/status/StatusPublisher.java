@@ -39,13 +39,15 @@ public final class StatusPublisher {
         members.observe(raft.log().configuration());
     }
 
-    /** Returns whether this server has been removed from the cluster. */
-    public boolean publish(long now) {
+    /** Whether this server has been removed from the cluster. Only for the consensus loop. */
+    public boolean isRemoved() {
+        return removals.includesSelf();
+    }
+
+    public void publish(long now, boolean isRemoved) {
         status = statusOf(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
-        boolean isRemoved = removals.includesSelf();
         listeners.observe(status, isRemoved);
-        return isRemoved;
     }
 
     public RaftStatus ofLastTurn() {
