@@ -10,6 +10,7 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Target;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -79,7 +80,11 @@ record FinishedRun(World world, TestResult result, double seconds) {
     boolean hasSurvivedPowerLoss() {
         return wasChecked()
                 && result.schedule().steps().stream()
-                        .anyMatch(step -> step.fault() instanceof Fault.PowerLoss && tookEffect(step.nemesis()));
+                        .anyMatch(step -> step.fault() instanceof Fault.PowerLoss(var target)
+                                // After the loss of one replica, the others can hide a missing fsync.
+                                && (target.equals(Target.Group.ALL)
+                                        || result.spec().nodes() == 1)
+                                && tookEffect(step.nemesis()));
     }
 
     /** The times after which a system that has kept its claim took writes again; empty for all other runs. */

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.campaign;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,9 @@ final class Tally {
     /** In the simulation, power loss is a fault like any other, which the plan accounts for. */
     private boolean lacksPowerLoss = true;
 
+    private boolean hasAvailabilityClaim;
+    private boolean hasLostEachServer;
+
     Tally(Coverage coverage) {
         this.coverage = coverage;
     }
@@ -30,6 +34,8 @@ final class Tally {
     synchronized void add(FinishedRun run) {
         coverage.add(run);
         runs++;
+        hasAvailabilityClaim |= run.availability().isPresent();
+        hasLostEachServer |= run.availability().isPresent() && run.tookEffect(SystemNemeses.ROLLING_OUTAGE);
         lacksPowerLoss = lacksPowerLoss && !run.isSimulated() && !run.hasSurvivedPowerLoss();
         good += run.result().isGood() ? 1 : 0;
         checked += run.wasChecked() ? 1 : 0;
@@ -87,6 +93,9 @@ final class Tally {
                         ? ""
                         : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())
                 + (warned == 0 ? "" : "; " + warned + " with warnings")
+                + (hasAvailabilityClaim && !hasLostEachServer
+                        ? "; writes-resume-within was not tested for the loss of each server"
+                        : "")
                 + (lacksPowerLoss && good > 0 ? "; durability under power loss was not tested" : "")
                 + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
                 + (untried.isEmpty() ? "" : "; left untried: " + untried)

@@ -1,10 +1,12 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.checker.AppendChecker;
+import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.checker.Limits;
 import io.raftkv.jepsen.checker.Linearizability;
 import io.raftkv.jepsen.checker.LinearizabilityChecker;
+import io.raftkv.jepsen.checker.SequentialChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
@@ -65,7 +67,7 @@ final class CheckCommand extends Subcommand {
             paramLabel = "MODEL",
             description =
                     "For transactions: strict-serializable (default), serializable, repeatable-read, snapshot-isolation,"
-                            + " read-committed or read-uncommitted.")
+                            + " read-committed or read-uncommitted. For registers: sequential.")
     private @Nullable String consistency;
 
     @Option(
@@ -100,19 +102,22 @@ final class CheckCommand extends Subcommand {
         if (model == null) {
             throw badUsage("--format " + format + " needs --model, one of " + models());
         }
-        if (OF_TRANSACTIONS.contains(model)) {
+        boolean isSequential = "sequential".equals(consistency)
+                && List.of("register", "cas-register").contains(model);
+        if (isSequential || OF_TRANSACTIONS.contains(model)) {
             for (String limit : List.of("--time-limit", "--max-memory")) {
                 if (command().getParseResult().hasMatchedOption(limit)) {
                     throw badUsage(limit + " does not apply to --model " + model + ", whose search needs no limit");
                 }
             }
-            var checker = transactionChecker();
+            Checker checker = isSequential ? new SequentialChecker() : transactionChecker();
             return files.stream()
-                    .mapToInt(file -> checkTransactions(file, knownFormat, checker))
+                    .mapToInt(file -> checkForCycles(file, knownFormat, checker))
                     .max()
                     .orElseThrow();
         } else if (consistency != null) {
-            throw badUsage("--consistency-models applies only to the models " + String.join(" and ", OF_TRANSACTIONS));
+            throw badUsage("--consistency-models applies only to the models " + String.join(" and ", OF_TRANSACTIONS)
+                    + ", and as sequential to registers");
         }
         Model<?> knownModel = Models.named(model);
         if (knownModel == null) {
@@ -144,7 +149,7 @@ final class CheckCommand extends Subcommand {
         }
     }
 
-    private int checkTransactions(String name, HistoryFormat knownFormat, AppendChecker checker) {
+    private int checkForCycles(String name, HistoryFormat knownFormat, Checker checker) {
         long begun = System.nanoTime();
         try {
             HistoryFile file = knownFormat.read(Path.of(name));

@@ -58,10 +58,11 @@ public final class SystemNemeses {
 
     private SystemNemeses() {}
 
-    /** Whether this is the name of such a nemesis. */
+    /** Whether this is the name of such a nemesis, and its steps may be actions. */
     public static boolean has(String name) {
         return name.startsWith(CUSTOM)
-                || ALL.stream().anyMatch(nemesis -> nemesis.name().equals(name));
+                || (!name.equals(ROLLING_OUTAGE)
+                        && ALL.stream().anyMatch(nemesis -> nemesis.name().equals(name)));
     }
 
     static Nemesis custom(String name) {

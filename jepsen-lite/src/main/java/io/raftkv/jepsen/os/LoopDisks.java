@@ -33,6 +33,7 @@ public final class LoopDisks {
 
     private static final String FILLER = ".jepsen-filler";
     private static final String CANARY = ".jepsen-canary";
+    private static final long MIN_MACHINE_BYTES = 128L << 20;
     private static final long BLOCK_BYTES = 4096;
 
     /** A server may write and delete files while its disk is being filled. */
@@ -127,6 +128,7 @@ public final class LoopDisks {
             mounted.awaitAnswer();
             for (String name : names) {
                 Path disk = Files.createDirectories(temp.path().resolve(name));
+                requireSpaceBeside(disk);
                 mounted.request("create " + name);
                 mounted.disks.put(disk, new StoredFiles(disk));
             }
@@ -200,6 +202,9 @@ public final class LoopDisks {
         if (!failure.isEmpty()) {
             throw new HarnessException(failure);
         }
+        if (disks.containsKey(disk)) {
+            requireSpaceBeside(disk);
+        }
         if (full.remove(disk) != null) {
             TempDirectory.delete(disk.resolve(FILLER));
             Shell.run("sync", disk.toString()); // or a power loss would bring the file back
@@ -224,6 +229,15 @@ public final class LoopDisks {
             throw new HarnessException("cannot read the disk " + disk + ": " + e, e);
         }
         return files;
+    }
+
+    /** The images are sparse, so a full disk of the machine gives the servers I/O errors, for which they would be accused. */
+    private static void requireSpaceBeside(Path disk) {
+        File images = disk.resolveSibling("").toFile();
+        if (images.getUsableSpace() < MIN_MACHINE_BYTES) {
+            throw new HarnessException(
+                    "less than 128 MiB are free for the disks in " + images + "; free some space there");
+        }
     }
 
     private void request(String line) {

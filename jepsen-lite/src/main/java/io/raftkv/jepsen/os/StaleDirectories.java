@@ -56,7 +56,11 @@ public final class StaleDirectories {
         if (Files.exists(mounts)
                 && !Files.isSymbolicLink(temp)
                 && Files.readString(mounts, StandardCharsets.ISO_8859_1).contains("/" + temp.getFileName() + " ")) {
-            Shell.run("umount", "--lazy", temp.toString());
+            if (Shell.isRoot() || !Files.getOwner(temp).getName().equals(System.getProperty("user.name"))) {
+                Shell.run("umount", "--lazy", temp.toString());
+            } else {
+                Shell.run("sudo", "-n", "umount", "--lazy", temp.toString());
+            }
         }
     }
 }

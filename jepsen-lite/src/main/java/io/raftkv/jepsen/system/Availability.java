@@ -8,6 +8,7 @@ import io.raftkv.jepsen.node.NodeRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -50,8 +51,9 @@ record Availability(Duration claim, List<String> mustSurvive) {
                         each.invocation().function(), each.invocation().value()))
                 .toList();
         var longest = new TreeMap<String, Gap>();
-        var survived = new HashSet<String>();
-        var undecided = new TreeSet<String>();
+        // For each server, its longest absence in which writes resumed, and the longest in which they did not.
+        var shown = new HashMap<String, Long>();
+        var open = new HashMap<String, Long>();
         for (Period period : periods) {
             List<Gap> gaps = gapsIn(period, writes);
             Gap worst = Collections.max(gaps, Comparator.comparingLong(Gap::nanos));
@@ -62,15 +64,20 @@ record Availability(Duration claim, List<String> mustSurvive) {
             // copes.
             if (2 * gaps.getLast().nanos() < period.to() - period.from()
                     && writes.stream().anyMatch(write -> isWithin(write, period))) {
-                survived.addAll(period.absent());
+                period.absent().forEach(server -> shown.merge(server, period.to() - period.from(), Math::max));
                 longest.merge(
                         String.join(",", period.absent()),
                         worst,
                         BinaryOperator.maxBy(Comparator.comparingLong(Gap::nanos)));
             } else {
-                undecided.addAll(period.absent());
+                period.absent().forEach(server -> open.merge(server, period.to() - period.from(), Math::max));
             }
         }
+        // Surviving a kill says nothing about a partition. Much shorter periods are only the moments between two
+        // faults.
+        var survived = new HashSet<>(shown.keySet());
+        survived.removeIf(server -> 2 * open.getOrDefault(server, 0L) > shown.getOrDefault(server, 0L));
+        var undecided = new TreeSet<>(open.keySet());
         undecided.addAll(mustSurvive);
         undecided.removeAll(survived);
         String text = "the claim is " + seconds(claim.toNanos()) + "; the longest waits for a write: "

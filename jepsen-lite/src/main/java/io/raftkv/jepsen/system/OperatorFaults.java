@@ -134,7 +134,8 @@ final class OperatorFaults {
         CustomFault fault = requireNonNull(system.customFaults().get(name));
         Long id = withRole(fault.at(), planned);
         boolean keepsServer = fault.server() == CustomFault.Effect.KEEP;
-        if (id == null || !(keepsServer || servers.reserve(id))) {
+        boolean wipes = fault.server() == CustomFault.Effect.WIPE;
+        if (id == null || !(keepsServer || (wipes ? servers.reserveForWipe(id) : servers.reserve(id)))) {
             return false;
         }
         ServerLocation server = servers.place(id);
@@ -148,7 +149,7 @@ final class OperatorFaults {
         // A command that fails may have removed the member or not. Only its success makes it safe to go on.
         require(begin);
         servers.kill(id);
-        if (fault.server() == CustomFault.Effect.WIPE) {
+        if (wipes) {
             servers.wipe(id);
         }
         repairs.add(() -> rejoin(id, end));

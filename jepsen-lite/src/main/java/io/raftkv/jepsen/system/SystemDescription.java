@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -185,5 +186,10 @@ public record SystemDescription(
                 seed,
                 Conditions.USUAL,
                 program());
+    }
+
+    /** Whether any field tells the servers the directory that faults of the disk reach. */
+    boolean namesItsDirectory() {
+        return Pattern.compile("[{.](data|dir)}").matcher(toString()).find();
     }
 }

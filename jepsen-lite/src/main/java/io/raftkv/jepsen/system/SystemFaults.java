@@ -123,11 +123,13 @@ final class SystemFaults implements TargetFaults {
     }
 
     private boolean cutPower(Target target) {
-        if (files.values().stream().allMatch(each -> each.changed().isEmpty())) {
+        boolean isUnused =
+                files.values().stream().allMatch(each -> each.changed().isEmpty());
+        if (isUnused) {
             progress.accept(
                     "no server has changed a file in ${dir} since the clients began, and a power loss affects no others");
         }
-        return servers.cutPower(target);
+        return servers.cutPower(target) && !isUnused;
     }
 
     private StoredFiles filesOf(long id) {
@@ -147,10 +149,7 @@ final class SystemFaults implements TargetFaults {
 
     /** The tester cannot see whether a server has repaired a file, so only a minority is ever damaged in one run. */
     private boolean damage(long id, Damage damage, Optional<Path> named) {
-        long damaged = servers.ids().stream()
-                .filter(other -> other == id || servers.isDamaged(other))
-                .count();
-        if (2 * damaged >= servers.ids().size() || servers.table().isRunning(id)) {
+        if (!servers.areLossesAMinorityWith(id) || servers.table().isRunning(id)) {
             return false;
         }
         ServerLocation server = servers.place(id);

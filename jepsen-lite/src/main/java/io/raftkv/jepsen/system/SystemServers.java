@@ -67,6 +67,10 @@ final class SystemServers implements ServerProcesses {
     private final Set<Map.Entry<Long, Impairment>> impairments = ConcurrentHashMap.newKeySet();
     private final Set<Long> upgraded = ConcurrentHashMap.newKeySet();
     private final Set<Long> reserved = ConcurrentHashMap.newKeySet();
+
+    /** The servers whose data is about to be deleted, or was deleted and is not back yet. */
+    private final Set<Long> wiped = ConcurrentHashMap.newKeySet();
+
     private long outages;
     private volatile long outage;
 
@@ -137,6 +141,9 @@ final class SystemServers implements ServerProcesses {
 
     void bootstrap() {
         require("bootstrap", system.bootstrap(), place(1), false);
+        if (!system.bootstrap().isEmpty()) { // the files that it writes are not the servers' responsibility
+            machines.places().forEach(server -> machines.disks().sync(server.directory()));
+        }
     }
 
     private void require(String field, List<String> command, ServerLocation server, boolean isOnServer) {
@@ -189,6 +196,26 @@ final class SystemServers implements ServerProcesses {
                 && !reserved.contains(id)) {
             requireNonNull(latest.get(id)).mayExit().set(isImpaired(id));
         }
+    }
+
+    /** Whether a majority keeps its data if this server is damaged or wiped, too. */
+    boolean areLossesAMinorityWith(long id) {
+        return 2 * lossesWith(id) < ids().size();
+    }
+
+    private long lossesWith(long id) {
+        return ids().stream()
+                .filter(other -> other == id || isDamaged(other) || wiped.contains(other))
+                .count();
+    }
+
+    /** Like {@link #reserve}, but also returns false if the tester itself would destroy too many copies of the data. */
+    synchronized boolean reserveForWipe(long id) {
+        boolean isReserved = (lossesWith(id) == 1 || areLossesAMinorityWith(id)) && reserve(id);
+        if (isReserved) {
+            wiped.add(id);
+        }
+        return isReserved;
     }
 
     boolean isDamaged(long id) {
@@ -338,6 +365,9 @@ final class SystemServers implements ServerProcesses {
         String reason = probeReady(id);
         if (reason.isEmpty() && asked != null) {
             asked.wasReady().set(true);
+            if (!reserved.contains(id)) {
+                wiped.remove(id);
+            }
         }
         return reason;
     }

@@ -186,6 +186,10 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
             case Nemeses.ANY_PARTITION -> "a mix of other kinds";
             case "partition-half" -> servers <= 3 ? "the same as partition-one here" : "";
             case "primaries" -> system.leader() == null ? "the file has no leader" : "";
+            case "power-loss", "power-loss-all" ->
+                system.namesItsDirectory()
+                        ? whyImpossible(kind, servers)
+                        : "durability was not tested, because the file names neither ${data} nor ${dir}";
             default -> whyImpossible(kind, servers);
         };
     }

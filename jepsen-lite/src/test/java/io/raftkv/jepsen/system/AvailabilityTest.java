@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AvailabilityTest {
@@ -19,7 +20,7 @@ class AvailabilityTest {
     private static final long SECOND = 1_000_000_000;
 
     /** The claim is 5 s, and n1 is absent from 10 s on. A client of a server writes each second, in vain from 11 s on. */
-    private static Verdict check(long absentUntil, long failsUntil, String server) {
+    private static Verdict check(long absentUntil, long failsUntil, String server, Period... more) {
         var events = new ArrayList<Event>();
         for (long second = 0; second < 40; second++) {
             EventType outcome = second > 10 && second < failsUntil ? EventType.FAIL : EventType.OK;
@@ -28,7 +29,12 @@ class AvailabilityTest {
             }
         }
         return new Availability(Duration.ofSeconds(5), List.of("n1"))
-                .check(new History(events), List.of(new Period(10 * SECOND, absentUntil * SECOND, List.of("n1"))));
+                .check(
+                        new History(events),
+                        Stream.concat(
+                                        Stream.of(more),
+                                        Stream.of(new Period(10 * SECOND, absentUntil * SECOND, List.of("n1"))))
+                                .toList());
     }
 
     @Test
@@ -46,6 +52,12 @@ class AvailabilityTest {
     @Test
     void anOutageThatEndsBeforeTheClaimDoesProvesNothing() {
         assertThat(check(14, 30, "n2")).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void anOutageThatWasSurvivedDoesNotHideAnotherOfTheSameServer() {
+        assertThat(check(14, 30, "n2", new Period(0, 4 * SECOND, List.of("n1"))))
+                .isInstanceOf(Verdict.Unknown.class);
     }
 
     @Test

@@ -152,6 +152,13 @@ class SystemFileTest {
     }
 
     @Test
+    void aSearchOwesNoPowerLossIfTheServersKeepTheirFilesElsewhere() throws IOException {
+        assertThat(new SystemWorld(read(PLAIN), ProcessOptions.NetworkKind.NAMESPACES, null).kinds(3))
+                .doesNotContain("power-loss", "power-loss-all");
+        assertThat(read(PLAIN + "env: {HOME: '${data}'}").namesItsDirectory()).isTrue();
+    }
+
+    @Test
     void actionsSurviveTheTextOfASchedule() throws IOException {
         var system = read(PLAIN + "custom-faults: {failover: sh}");
         Schedule schedule = system.test(system.qualified("failover+graceful-stop+disk-truncate"), 1)
