@@ -99,7 +99,7 @@ public final class Shutdown {
 
     /** Closes the parts, or waits for the thread that is closing them to call {@link #markClosed}. */
     public void close() {
-        Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : closeParts::run);
+        Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : closeParts);
     }
 
     public void markClosed() {

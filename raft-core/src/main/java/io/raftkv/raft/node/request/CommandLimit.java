@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 public record CommandLimit(int maxCommandBytes, int maxPayloadBytes, Supplier<RaftStatus> status) {
 
-    /** @throws IllegalArgumentException with the setting that must be raised */
+    /** Throws {@link IllegalArgumentException} if a command is too large, and names the setting that must be raised. */
     public void check(int bytes) {
         if (bytes > maxCommandBytes) {
             throw new IllegalArgumentException(
