@@ -17,7 +17,7 @@ class KeyspaceLogTest {
 
     @Test
     void replicaNamesItsKeyspaceEvenBeforeItsLoopsRun(@TempDir Path directory) {
-        var logger = (Logger) LoggerFactory.getLogger("io.raftkv.raft.node.status.AnnouncedMembers");
+        var logger = (Logger) LoggerFactory.getLogger("io.raftkv.raft.node.AnnouncedMembers");
         var layout = LogOutput.layout(logger.getLoggerContext());
         var lines = new CopyOnWriteArrayList<String>();
         var appender = new AppenderBase<ILoggingEvent>() {

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 public record BootstrapSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(BootstrapSurvey.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.server.members.FoundersSurvey");
 
     private static final int SHORT_WAIT_ROUNDS = 3;
 

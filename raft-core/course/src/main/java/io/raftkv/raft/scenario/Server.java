@@ -106,10 +106,10 @@ public final class Server {
      * kept.
      */
     public void crashWhileWriting() {
-        Dice callFaults = backstage.random("disk of S" + id);
-        callFaults.sayYes(QUESTIONS_UP_TO_THE_FIRST_SECTOR);
+        Dice diskDice = backstage.random("disk of S" + id);
+        diskDice.sayYes(QUESTIONS_UP_TO_THE_FIRST_SECTOR);
         crash();
-        callFaults.sayYes(0);
+        diskDice.sayYes(0);
     }
 
     /**

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskSpace {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.DiskSpace");
 
     /** How many attempts to transfer the leadership a server skips after the leadership has come back to it. */
     private static final long TRIES_LEFT_OUT = 15;

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * consensus loop may call {@link #hear}.
  */
 public final class LostEntries {
-    private static final Logger LOG = LoggerFactory.getLogger(LostEntries.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.LostEntries");
 
     /** A follower is reported when its run has this many rejections and has lasted for an election timeout. */
     private static final int REJECTIONS = 10;

@@ -55,7 +55,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class WipedServerGuard implements Transport.Introductions {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WipedServerGuard.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.Participation");
 
     private static final long FIRST_REMINDER_NANOS = 5_000_000_000L;
 

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * suspending the process causes no false report.
  */
 final class StallDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.Stalls");
 
     /** The snapshot loop. It completes no futures of requests, so the state machine may wait for a future there. */
     private static final String SNAPSHOTS = "raft-snapshots";

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 public abstract sealed class SystemLoop implements Loop permits ThreadLoop, PooledLoop {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SystemLoop.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.SystemLoop");
 
     /**
      * How long a loop pauses after its body has thrown, which breaks its contract. The loop still continues, because

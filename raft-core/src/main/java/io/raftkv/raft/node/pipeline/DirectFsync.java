@@ -20,7 +20,7 @@ final class DirectFsync implements LogFsync {
     private static final long WARN_EVERY_NANOS = 10_000_000_000L;
 
     /** Uses the logger of {@code LogWriter}, because operators know the warning under that name. */
-    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.LogWriter");
 
     private final RaftStorage storage;
     private final long self;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  */
 record LogCompaction(RaftNodeConfig config, Raft raft, RaftStorage storage, DiskSpace space, Consumer<Input> step) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.LogCompaction");
 
     /** Compacts the log. The state machine's state is durable up to {@code persistedIndex}. */
     void compact(long persistedIndex) {

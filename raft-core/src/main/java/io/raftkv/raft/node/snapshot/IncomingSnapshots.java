@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class IncomingSnapshots {
 
-    private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshots.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.IncomingSnapshots");
 
     /** The state of the current snapshot. */
     private enum Inbox {

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 final class OutgoingSnapshots {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OutgoingSnapshots.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.OutgoingSnapshots");
 
     /** How long an unused snapshot is kept, as a multiple of {@code giveUpAfter}. */
     private static final long KEPT_FOR = 6;

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotLoop<R> implements LoopBody {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoop.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.SnapshotLoop");
 
     /** Bounds the memory for waiting messages. */
     private static final int MAX_WAITING_PARTS = 256;

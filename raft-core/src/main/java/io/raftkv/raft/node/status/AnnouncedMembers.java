@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class AnnouncedMembers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AnnouncedMembers.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.AnnouncedMembers");
 
     private final long self;
     private final Transport transport;

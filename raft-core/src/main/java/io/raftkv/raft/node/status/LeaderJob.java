@@ -7,7 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /** See {@link RaftListener#whileLeader}. */
 public final class LeaderJob implements RaftListener {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderJob.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.LeaderJob");
 
     private final Job job;
     private @Nullable Thread thread;

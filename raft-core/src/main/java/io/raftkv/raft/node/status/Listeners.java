@@ -24,7 +24,8 @@ public final class Listeners {
         void reportNextBatch();
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.Listeners");
 
     /** The name of the loops that call listeners. */
     public static final String LOOP = "raft-listener";

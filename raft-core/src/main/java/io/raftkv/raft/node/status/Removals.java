@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * removal from a member that refuses its connection.
  */
 public final class Removals {
-    private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.Removals");
 
     private final Raft raft;
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();

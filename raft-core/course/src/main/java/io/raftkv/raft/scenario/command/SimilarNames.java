@@ -12,7 +12,7 @@ import java.util.Locale;
 final class SimilarNames {
 
     private static final int MOST = 3;
-    private static final int BUGS = 3;
+    private static final int MAX_TYPOS = 3;
     private static final int SHORTEST_PART = 3;
 
     private SimilarNames() {}
@@ -31,6 +31,6 @@ final class SimilarNames {
         String words = lesson.name() + " " + lesson.title().toLowerCase(Locale.ROOT);
         boolean sharesWord = Arrays.stream(mistyped.split("-", -1))
                 .anyMatch(word -> word.length() >= SHORTEST_PART && words.contains(word));
-        return sharesWord || EditDistance.between(mistyped, lesson.name()) <= BUGS;
+        return sharesWord || EditDistance.between(mistyped, lesson.name()) <= MAX_TYPOS;
     }
 }

@@ -60,7 +60,7 @@ final class MutantCore {
                 }
                 injected.set(
                         i,
-                        "{ if (%s.isPlanted(\"%s\")) %s else %s }"
+                        "{ if (%s.isInjected(\"%s\")) %s else %s }"
                                 .formatted(Page.class.getName(), bug.id(), wrong.get(i), injected.get(i)));
             }
         }

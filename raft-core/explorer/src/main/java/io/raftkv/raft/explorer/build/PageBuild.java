@@ -48,7 +48,7 @@ public final class PageBuild {
 
     String page(Map<String, String> recordings) throws IOException {
         var code = code();
-        List<Mistake> bugs = plantable(
+        List<Mistake> bugs = injectable(
                 Mistakes.ALL.stream().filter(bug -> !bug.example().isEmpty()).toList());
         var changes = new ArrayList<>(MutantCore.changes(project, bugs));
         if (FOR_BROWSERS.source(project).contains(FOR_BROWSERS.oldText())) {
@@ -68,7 +68,7 @@ public final class PageBuild {
     }
 
     /** The bugs that can be injected into the core as it is now. */
-    List<Mistake> plantable(List<Mistake> bugs) throws IOException {
+    List<Mistake> injectable(List<Mistake> bugs) throws IOException {
         try {
             var unused = new ChangedClasses(project, MutantCore.changes(project, bugs));
             return bugs;
@@ -78,8 +78,8 @@ public final class PageBuild {
                         + bugs.getFirst().id() + " does not fit this core and is left out");
                 return List.of();
             }
-            var fitting = new ArrayList<>(plantable(bugs.subList(0, bugs.size() / 2)));
-            fitting.addAll(plantable(bugs.subList(bugs.size() / 2, bugs.size())));
+            var fitting = new ArrayList<>(injectable(bugs.subList(0, bugs.size() / 2)));
+            fitting.addAll(injectable(bugs.subList(bugs.size() / 2, bugs.size())));
             return fitting;
         }
     }

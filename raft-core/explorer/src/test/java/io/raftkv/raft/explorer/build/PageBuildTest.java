@@ -39,7 +39,7 @@ class PageBuildTest {
                 Mistakes.OLD_TERM_COMMIT,
                 bug("leader = sender;", "noSuchField = sender;"),
                 bug("private long leader;", "private long leader = 1;"));
-        assertThat(build.plantable(bugs)).containsExactly(Mistakes.OLD_TERM_COMMIT);
+        assertThat(build.injectable(bugs)).containsExactly(Mistakes.OLD_TERM_COMMIT);
     }
 
     private static Mistake bug(String correct, String wrong) {
