@@ -253,7 +253,7 @@ public final class Nemeses {
                 .orElseThrow(() -> new IllegalArgumentException("there is no nemesis '" + name + "', only none, "
                         + String.join(
                                 ", ",
-                                Stream.of(ALL, ofKeyspaces(), OF_PROCESSES)
+                                Stream.of(ALL, ofKeyspaces(), OF_PROCESSES, SystemNemeses.ALL)
                                         .flatMap(List::stream)
                                         .map(Nemesis::name)
                                         .toList())

@@ -26,7 +26,8 @@ import java.util.function.LongPredicate;
  */
 public final class ProcessNemesis {
 
-    private static final String ONLY_SIMULATED = "real disks cannot do this on demand: use --world sim";
+    private static final String ONLY_SIMULATED =
+            "real disks cannot do this on demand: use --world sim for this project's server, or else power-loss or disk-full";
     private static final long STANDS_STILL = -1_000_000;
 
     private final ServerProcesses servers;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * An acknowledged write that a final read lacks.
@@ -67,15 +67,27 @@ record MissingWrite(Answered write, String server, Answered finalRead, List<Stri
     }
 
     private static String faultsBetween(History history, Answered from, Answered to) {
+        // A fault is recorded when it is begun, and may take effect only after the last read that saw the write.
+        long first = IntStream.range(0, (int) from.operation().invokedAt())
+                .boxed()
+                .filter(i -> !phaseOf(history.events().get(i)).isEmpty())
+                .reduce((earlier, later) -> later)
+                .filter(i -> phaseOf(history.events().get(i)).equals("start"))
+                .orElse((int) from.operation().invokedAt());
         return history.events().stream()
                 .limit(to.operation().completedAt())
-                .skip(from.operation().invokedAt())
-                .filter(Event::isNemesis)
-                .flatMap(event -> event.value() instanceof Map<?, ?> step && step.containsKey("fault")
-                        ? Stream.of("\n  fault" + time(event) + ": " + event.function() + " " + step.get("phase"))
-                        : Stream.empty())
+                .skip(first)
+                .filter(event -> !phaseOf(event).isEmpty())
+                .map(event -> "\n  fault" + time(event) + ": " + event.function() + " " + phaseOf(event))
                 .limit(MAX_FAULTS)
                 .collect(Collectors.joining());
+    }
+
+    /** Empty unless the event is the start or the end of a fault. */
+    private static String phaseOf(Event event) {
+        return event.isNemesis() && event.value() instanceof Map<?, ?> step && step.containsKey("fault")
+                ? String.valueOf(step.get("phase"))
+                : "";
     }
 
     private static String time(Event event) {
