@@ -131,7 +131,7 @@ public enum CallPermissions {
         var permissions = ALL.get(call);
         if (permissions == null) {
             throw new IllegalStateException(
-                    "the permissions for the call " + call + " are not known: add it to CallRights");
+                    "the permissions for the call " + call + " are not known: add it to CallPermissions");
         }
         return permissions;
     }
