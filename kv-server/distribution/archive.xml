@@ -197,6 +197,8 @@
         <include>benchmarks/plots/**</include>
         <include>benchmarks/results/**</include>
         <include>jepsen-lite/README.md</include>
+        <include>jepsen-lite/course</include>
+        <include>jepsen-lite/course/README.md</include>
         <include>jepsen-lite/docs/**</include>
         <include>jepsen-lite/examples/README.md</include>
         <include>jepsen-lite/examples/ci/github-go.yml</include>
@@ -282,6 +284,8 @@
         <include>kv-server/src/main/java/io/raftkv/server/mvcc/package-info.java</include>
         <include>kv-server/src/main/java/io/raftkv/server/package-info.java</include>
         <include>raft-core/README.md</include>
+        <include>raft-core/course</include>
+        <include>raft-core/course/README.md</include>
         <include>raft-core/docs/**</include>
         <include>raft-core/example</include>
         <include>raft-core/example/pom.xml</include>
@@ -301,6 +305,7 @@
         <include>raft-core/src/test/java/io/raftkv/raft/core/**</include>
         <include>raft-core/src/test/java/io/raftkv/raft/example/**</include>
         <include>raft-core/testkit</include>
+        <include>raft-core/testkit/README.md</include>
         <include>raft-core/testkit/src</include>
         <include>raft-core/testkit/src/main</include>
         <include>raft-core/testkit/src/main/java/**</include>
