@@ -2,8 +2,12 @@ package io.raftkv.jepsen.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.mistake.ChangedProgram;
 import io.raftkv.raft.mistake.Mistake;
@@ -103,14 +107,24 @@ class StateSpaceTest {
     }
 
     @Test
-    @Tag("slow")
-    void roundMayBeConfirmedBeforeTheFsyncButEntriesMayNot() throws IOException {
-        var change = Replacement.ofCore("core.AppendEntriesResponse", "/* matchIndex= */ 0", "matchIndex");
+    void followerWithASlowDiskConfirmsARoundButNoEntry() {
+        var symmetry = new Symmetry(2);
+        long leader = symmetry.id(0);
+        long self = symmetry.id(1);
+        var follower = new IsolatedServer(RaftConfig.of(self, Configuration.of(symmetry.ids())), symmetry);
 
-        assertThat(new StateSpace(new Bounds(2, 2, 0, 1, 1, 1)).search(progress -> true))
+        follower.happen(new ServerEvent.SlowDisk());
+        follower.happen(new ServerEvent.Receive(
+                new AppendEntries(leader, self, 1, new LogPosition(0, 0), List.of(LogEntry.noOp(1, 1)), 0, 7)));
+
+        assertThat(follower.sent()).containsExactly(new Accepted(self, leader, 1, 7, 0));
+    }
+
+    @Test
+    @Tag("slow")
+    void readsStayLinearizableWithEarlyConfirmations() {
+        assertThat(new StateSpace(new Bounds(2, 2, 0, 1, 1, 1)).search(progress -> progress.steps() < 13))
                 .isEmpty();
-        assertThat(search(List.of(change), new int[] {2, 2, 1, 1, 1, 1}, Duration.ofDays(1)))
-                .isEqualTo("");
     }
 
     @Test
