@@ -9,6 +9,8 @@ import io.raftkv.raft.node.request.ClientRequests;
 import io.raftkv.raft.node.status.LeaderTracker;
 import io.raftkv.raft.node.status.ObservedCore;
 import io.raftkv.raft.node.status.StatusPublisher;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,6 +28,7 @@ final class ConsensusLoop<R> implements LoopBody {
     private final LeaderTracker leadership;
     private final StatusPublisher status;
     private final LongSupplier clock;
+    private final List<Message> arrived = new ArrayList<>();
 
     /** A turn that has more bytes to write passes them to the disk in parts, so that the first ones are acknowledged sooner. */
     private final long maxBytesPerFsync;
@@ -68,9 +71,11 @@ final class ConsensusLoop<R> implements LoopBody {
     private void takeInputs(long now) {
         interceptors.pacing().beginTurn(now);
         inbox.runCompletions();
-        for (Message message : inbox.takeMessages()) {
+        inbox.drainMessagesTo(arrived);
+        for (Message message : arrived) {
             stepFromPeer(message, now);
         }
+        arrived.clear();
         requests.takeArrivals(now, interceptors.space());
     }
 

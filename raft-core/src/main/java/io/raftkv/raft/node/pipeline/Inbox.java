@@ -2,7 +2,6 @@ package io.raftkv.raft.node.pipeline;
 
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.node.Loop;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,10 +44,9 @@ final class Inbox {
         }
     }
 
-    List<Message> takeMessages() {
-        var arrived = new ArrayList<Message>();
+    /** Moves the queued messages to a list, which the caller can reuse in each turn. */
+    void drainMessagesTo(List<Message> arrived) {
         messages.drainTo(arrived);
-        return arrived;
     }
 
     int waitingMessages() {
