@@ -52,6 +52,9 @@ final class RocksDatabase {
     /** Whether merges may have to wait for disk space, according to the last check. */
     private boolean spaceIsScarce;
 
+    /** Whether {@link Space#KEYS} is a small part of the files, according to the last check. */
+    private boolean keysAreSmall;
+
     private final ReentrantLock merges = new ReentrantLock();
 
     private RocksDatabase(
@@ -184,20 +187,32 @@ final class RocksDatabase {
         }
     }
 
-    /** Adapts to the free disk space. Must be called about once a second, by one thread. */
+    /** Adapts to the free disk space and to the data. Must be called about once a second, by one thread. */
     void followFreeSpace() {
         var unused = rocksPath.isBroken(); // updates the access time of a link, so cleanups of old files spare it
         boolean isScarce = limit().follow(directory);
-        if (isScarce == spaceIsScarce) {
-            return;
-        }
-        spaceIsScarce = isScarce;
         try {
-            for (ColumnFamilyHandle family : families.values()) {
-                db.setOptions(family, RocksTuning.forSpace(isScarce));
+            if (isScarce != spaceIsScarce) {
+                spaceIsScarce = isScarce;
+                for (ColumnFamilyHandle family : families.values()) {
+                    db.setOptions(family, RocksTuning.forSpace(isScarce));
+                }
+            }
+            if (!isScarce) { // new options are written to a file, and may start merges
+                followShareOfKeys();
             }
         } catch (RocksDBException e) {
             throw failed("set up", e);
+        }
+    }
+
+    private void followShareOfKeys() throws RocksDBException {
+        String size = "rocksdb.live-sst-files-size";
+        double maxShare = keysAreSmall ? 0.4 : 0.3; // so that a share near the limit does not switch back and forth
+        boolean areSmall = db.getLongProperty(family(Space.KEYS), size) < maxShare * sum(size);
+        if (areSmall != keysAreSmall) {
+            keysAreSmall = areSmall;
+            db.setOptions(family(Space.KEYS), RocksTuning.forKeys(areSmall));
         }
     }
 

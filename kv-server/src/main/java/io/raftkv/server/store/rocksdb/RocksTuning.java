@@ -30,17 +30,16 @@ import org.rocksdb.WriteBufferManager;
  * buffers, universal compaction and no compression gain nothing either.
  */
 final class RocksTuning implements AutoCloseable {
-    /** Small, because the page cache has the same blocks, and uses only memory that is free. */
-    private static final long CACHE_BYTES = Math.clamp(ProcessLimits.memoryBytes() / 256, 64L << 20, 1L << 30);
+    /** Small, because the page cache has the same blocks, and uses only memory that is free. A larger one is no faster. */
+    private static final long CACHE_BYTES = 64L << 20;
 
     /** This part of the cache is for indexes and for blocks that were used twice, so that a backup does not displace them. */
     private static final double PROTECTED_SHARE = 0.5;
 
-    /**
-     * The size of the level into which flushed keys are merged. Without their values, they are a few MiB at a time, and each merge
-     * rewrites the whole level.
-     */
-    private static final long KEYS_LEVEL_BYTES = 16L << 20;
+    /** The size of the level into which flushed files are merged: RocksDB's default. */
+    private static final long BASE_LEVEL_BYTES = 256L << 20;
+
+    private static final long SMALL_BASE_LEVEL_BYTES = 16L << 20;
 
     private static final int CACHE_SHARD_BITS = 2;
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
@@ -134,8 +133,17 @@ final class RocksTuning implements AutoCloseable {
         var options = new ColumnFamilyOptions(familyOptions);
         ofSpaces.add(options);
         // Versions and events are looked up only if they exist, so their last level needs no filter.
-        options.setOptimizeFiltersForHits(space != Space.META);
-        return space == Space.KEYS ? options.setMaxBytesForLevelBase(KEYS_LEVEL_BYTES) : options;
+        return options.setOptimizeFiltersForHits(space != Space.META);
+    }
+
+    /**
+     * The size of the level into which flushed keys are merged. Each merge rewrites that whole level, so it should be small if
+     * the keys are only a few MiB of each flush. But if their values are with them, more levels only cause more merges.
+     */
+    static MutableColumnFamilyOptions forKeys(boolean keysAreSmall) {
+        return MutableColumnFamilyOptions.builder()
+                .setMaxBytesForLevelBase(keysAreSmall ? SMALL_BASE_LEVEL_BYTES : BASE_LEVEL_BYTES)
+                .build();
     }
 
     static byte[] name(String family) {

@@ -3,6 +3,7 @@ package io.raftkv.server.store.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.rocksdb.RocksDBException;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.mvcc.OrderedStoreContract;
 import io.raftkv.server.store.OrderedStore;
@@ -57,6 +58,27 @@ class RocksStoreTest extends OrderedStoreContract {
                 var view = store.view()) {
             assertThat(view.get(Space.META, bytes("a"))).isEqualTo(bytes("1"));
         }
+    }
+
+    @Test
+    void keysAreMergedIntoASmallLevelOnlyWhileTheValuesAreElsewhere() throws RocksDBException {
+        var database = RocksDatabase.open(temporary.resolve("levels"));
+        try {
+            long withValues = levelOfKeysAfterWriting(database, Space.KEYS, 10_000);
+            assertThat(levelOfKeysAfterWriting(database, Space.REVISIONS, 100_000)).isLessThan(withValues);
+            assertThat(levelOfKeysAfterWriting(database, Space.KEYS, 1_000_000)).isEqualTo(withValues);
+        } finally {
+            database.release();
+        }
+    }
+
+    private static long levelOfKeysAfterWriting(RocksDatabase database, Space space, int size) throws RocksDBException {
+        var value = new byte[size];
+        new SplittableRandom(1).nextBytes(value);
+        database.db().put(database.family(space), database.writeOptions(), bytes("k"), value);
+        database.flush();
+        database.followFreeSpace();
+        return database.db().getOptions(database.family(Space.KEYS)).maxBytesForLevelBase();
     }
 
     @Test
