@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * until the client has everything. Written to by one thread.
  */
 final class SnapshotStream extends OutputStream {
-    private static final int PART_BYTES = 64 << 10;
+    private static final int PART_BYTES = 256 << 10;
 
     /** The average speed that a client must reach, apart from one pause. */
     private static final long MIN_BYTES_PER_SECOND = 256 << 10;

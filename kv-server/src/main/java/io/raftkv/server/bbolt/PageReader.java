@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A page of a file, or one inside a value. Checks everything that it reads, and trusts no size. A page with overflow may
- * be large, so only its beginning is in memory.
+ * be large; then only its beginning is in memory.
  */
 final class PageReader {
+    private static final int MAX_BYTES_AT_ONCE = 64 << 10;
+
     private final String name;
     private final byte[] beginning;
     private final long size;
@@ -45,7 +47,12 @@ final class PageReader {
         if (overflow >= meta.pages() - id) {
             throw page.damaged("it ends after the last page");
         }
-        return page;
+        if (overflow == 0 || page.size > MAX_BYTES_AT_ONCE) {
+            return page;
+        }
+        var whole = new byte[(int) page.size];
+        readFully(file, position, whole);
+        return new PageReader(page.name, whole, page.size, file, position);
     }
 
     /** The page inside the value of a small bucket. */

@@ -19,6 +19,7 @@ final class TreeWriter {
     private static final int MIN_BRANCH_ELEMENTS = 4;
 
     private static final int MAX_ELEMENTS = 0xfffe;
+    private static final double MAX_UNUSED_SHARE = 0.125;
 
     private final PageWriter pages;
     private final Level leaves;
@@ -72,9 +73,7 @@ final class TreeWriter {
 
         void add(Element element) throws IOException {
             int min = type == BoltFormat.LEAF ? 1 : MIN_BRANCH_ELEMENTS;
-            boolean isFull =
-                    currentBytes + element.sizeInBytes() > BoltFile.PAGE_BYTES || current.size() == MAX_ELEMENTS;
-            if (isFull && current.size() >= min) {
+            if (isTooFullFor(element) && current.size() >= min) {
                 write(complete);
                 complete = current;
                 current = new ArrayList<>();
@@ -82,6 +81,13 @@ final class TreeWriter {
             }
             current.add(element);
             currentBytes += element.sizeInBytes();
+        }
+
+        /** Instead of staying partly empty, a page gets an overflow page. Values of 2 KiB would waste half of the file. */
+        private boolean isTooFullFor(Element element) {
+            long unusedBytes = Math.floorMod(-currentBytes, BoltFile.PAGE_BYTES);
+            return current.size() == MAX_ELEMENTS
+                    || (element.sizeInBytes() > unusedBytes && unusedBytes <= MAX_UNUSED_SHARE * currentBytes);
         }
 
         private void write(List<Element> elements) throws IOException {

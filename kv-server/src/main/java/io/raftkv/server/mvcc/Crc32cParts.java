@@ -52,10 +52,9 @@ final class Crc32cParts {
         int product = 0;
         int shifted = other;
         for (int rest = one; rest != 0; rest <<= 1) {
-            if (rest < 0) {
-                product ^= shifted;
-            }
-            shifted = (shifted & 1) == 0 ? shifted >>> 1 : (shifted >>> 1) ^ POLYNOMIAL;
+            // Masks instead of branches, which the processor cannot predict for the bits of a checksum.
+            product ^= shifted & (rest >> 31);
+            shifted = (shifted >>> 1) ^ (POLYNOMIAL & -(shifted & 1));
         }
         return product;
     }

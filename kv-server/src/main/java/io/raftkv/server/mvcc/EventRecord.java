@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class EventRecord {
     private static final byte WITH_VALUE = 2;
     private static final int TRAILER_BYTES = Integer.BYTES + 1;
-    private static final int BYTES_PER_READ = 256 << 10;
 
     private EventRecord() {}
 
@@ -60,26 +59,6 @@ public final class EventRecord {
         return version;
     }
 
-    /** Replaces each version that has a separate value by one with that value. */
-    static void readValues(ReadView view, List<StoredVersion> versions) {
-        for (int next = 0; next < versions.size(); ) {
-            var places = new ArrayList<Integer>();
-            var keys = new ArrayList<byte[]>();
-            for (long bytes = 0; next < versions.size() && bytes < BYTES_PER_READ; next++) {
-                if (versions.get(next).isSeparate()) {
-                    places.add(next);
-                    keys.add(versions.get(next).written().encode());
-                    bytes += versions.get(next).sizeInBytes();
-                }
-            }
-            if (!keys.isEmpty()) {
-                var records = view.getAll(Space.REVISIONS, keys).iterator();
-                places.forEach(place -> versions.set(
-                        place, required(records.next(), versions.get(place).written())));
-            }
-        }
-    }
-
     /** Reads many versions with separate values, quickly if their revisions ascend. Not thread-safe. */
     public static final class Reader implements AutoCloseable {
         /** A cursor keeps all files that it began with on the disk, even if they have been merged since. A view does not. */
@@ -92,14 +71,14 @@ public final class EventRecord {
 
         public Reader(ReadView view) {
             this.view = view;
-            this.events = view.cursor(Space.REVISIONS);
+            this.events = view.scan(Space.REVISIONS);
         }
 
         /** The version that this event has written. */
         public StoredVersion read(Revision written) {
             if (++reads % READS_PER_CURSOR == 0) {
                 events.close();
-                events = view.cursor(Space.REVISIONS);
+                events = view.scan(Space.REVISIONS);
                 isOnEntry = false;
             }
             byte[] key = written.encode();

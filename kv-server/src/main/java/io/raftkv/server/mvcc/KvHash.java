@@ -36,7 +36,7 @@ public record KvHash(int hash, long compactedRevision, long revision) {
         RangeReader.checkRevision(asked, state.revision(), compactedRevision);
         long revision = asked <= 0 ? state.revision() : asked;
         try (var checksums = new ExternalSort(store, SORT_BYTES);
-                var keys = view.cursor(Space.KEYS);
+                var keys = view.scan(Space.KEYS);
                 var values = new EventRecord.Reader(view)) {
             boolean isEmpty = true;
             byte[] before = null;

@@ -152,7 +152,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
     }
 
     private RangeResponse.Builder pairs(List<StoredVersion> versions, RangeRequest request) {
-        EventRecord.readValues(view, versions);
+        versions.replaceAll(version -> version.withValue(view));
         if (request.getSortTarget() != RangeRequest.SortTarget.KEY) {
             versions.sort(RangeOrder.of(request));
         }

@@ -11,15 +11,13 @@ public interface ReadView extends AutoCloseable {
     /** The value of a key, or null if the key does not exist. */
     byte @Nullable [] get(Space space, byte[] key);
 
-    /** The same as {@link #get} for each key, but possibly faster. */
-    default List<byte @Nullable []> getAll(Space space, List<byte[]> keys) {
-        var values = new ArrayList<byte @Nullable []>(keys.size());
-        keys.forEach(key -> values.add(get(space, key)));
-        return values;
-    }
-
     /** A new cursor, which must seek before it is read. Close it before this view. */
     Cursor cursor(Space space);
+
+    /** Like {@link #cursor}, for one pass over much of a space. It may read ahead, and leaves caches to other readers. */
+    default Cursor scan(Space space) {
+        return cursor(space);
+    }
 
     /** Decodes the key and the value of each record in {@link Space#META} that has this prefix, in order. */
     default <T> List<T> records(byte[] prefix, BiFunction<byte[], byte[], T> decode) {

@@ -40,6 +40,20 @@ class BoltFileTest {
         assertThat(read(file)).isEqualTo(printed(written));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_100, 2_100, 4_100, 70_000})
+    void valuesThatFitBadlyIntoPagesWasteLittleSpace(int valueBytes) throws IOException {
+        var entries = entries(new Random(1), 300);
+        entries.replaceAll((key, value) -> Arrays.copyOf(key, valueBytes));
+        var written = new TreeMap<>(Map.of("a", entries));
+
+        byte[] file = write(written);
+
+        int keyBytes = entries.keySet().stream().mapToInt(key -> key.length).sum();
+        assertThat(file).hasSizeLessThan((keyBytes + entries.size() * valueBytes) * 5 / 4);
+        assertThat(read(file)).isEqualTo(printed(written));
+    }
+
     @Test
     void aDamagedFileIsRefusedOrReadButNeverBreaksTheReader() throws IOException {
         var random = new Random(7);

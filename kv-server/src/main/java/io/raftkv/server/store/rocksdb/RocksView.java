@@ -13,10 +13,13 @@ import org.rocksdb.Snapshot;
 
 /** A view based on a RocksDB snapshot, which includes all column families. */
 final class RocksView implements ReadView {
+    private static final long READ_AHEAD_BYTES = 128 << 10;
+
     private final Region region;
     private final RocksDatabase database;
     private final Snapshot snapshot;
     private final ReadOptions readOptions;
+    private @Nullable ReadOptions scanOptions;
 
     /** Takes over one use of the region. */
     RocksView(Region region) {
@@ -32,32 +35,23 @@ final class RocksView implements ReadView {
     }
 
     @Override
-    public List<byte @Nullable []> getAll(Space space, List<byte[]> keys) {
-        var values = new ArrayList<byte @Nullable []>();
-        try {
-            values.addAll(database.db()
-                    .multiGetAsList(
-                            readOptions,
-                            Collections.nCopies(keys.size(), database.family(space)),
-                            keys.stream().map(region::stored).toList()));
-        } catch (RocksDBException e) {
-            throw database.failed("read", e);
-        }
-        for (int i = 0; i < keys.size(); i++) {
-            if (values.get(i) == null) {
-                values.set(i, get(space, keys.get(i))); // multiGet reports damage as a missing key
-            }
-        }
-        return values;
-    }
-
-    @Override
     public Cursor cursor(Space space) {
         return new RocksCursor(region, database.db().newIterator(database.family(space), readOptions));
     }
 
     @Override
+    public Cursor scan(Space space) {
+        if (scanOptions == null) {
+            scanOptions = new ReadOptions(readOptions).setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
+        }
+        return new RocksCursor(region, database.db().newIterator(database.family(space), scanOptions));
+    }
+
+    @Override
     public void close() {
+        if (scanOptions != null) {
+            scanOptions.close();
+        }
         readOptions.close();
         database.db().releaseSnapshot(snapshot);
         snapshot.close();
