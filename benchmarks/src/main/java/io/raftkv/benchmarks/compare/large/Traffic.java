@@ -108,7 +108,7 @@ final class Traffic implements AutoCloseable {
         var times = millis.copy();
         return String.format(
                 Locale.ROOT,
-                "%,d transactions, %,d failed; median %d ms, p99 %d ms, longest %d ms; %,d events, %,d missing; lease %s",
+                "%,d transactions, %,d failed; median %d ms, p99 %d ms, longest %d ms; %,d events, %,d outstanding; lease %s",
                 times.getTotalCount(),
                 failed.sum(),
                 times.getValueAtPercentile(50),
