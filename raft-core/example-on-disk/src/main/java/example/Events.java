@@ -97,11 +97,19 @@ public final class Events implements OnDiskState<ByteBuffer>, Queryable<ByteBuff
         }
     }
 
+    private static void status() {
+        try (var client = new RaftClient(CLUSTER, FIRST)) {
+            var voters = client.members().join().voters();
+            System.out.println("voters " + voters + ", leader " + client.status().join().leader());
+        }
+    }
+
     public static void main(String[] args) {
-        long number = Long.parseLong(args[1]);
+        long number = args.length > 1 ? Long.parseLong(args[1]) : 0;
         switch (args[0]) {
             case "init" -> server(number).init(new Events()); // once, for one server
             case "start" -> server(number).start(new Events());
+            case "status" -> status();
             default -> append(number);
         }
     }

@@ -26,10 +26,11 @@ class EmbeddedCounterIT extends ExampleProject {
     @SuppressWarnings("try") // the socket only reserves the ports
     void countsExactlyThroughAKilledLeaderAJoinAndALostMajority() throws IOException, InterruptedException {
         try (var unused = reservePorts()) {
-            Process three = run("servers", 1);
+            var commands = commandsOnPage();
+            Process three = run("servers", 1, commands.remove());
             await().atMost(TIMEOUT).until(() -> !leaders().isEmpty());
             awaitVoters(3);
-            Process client = run("client", 1, "count", "3000");
+            Process client = run("client", 1, commands.remove());
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> output("client").lines().count() > 100);
@@ -45,7 +46,8 @@ class EmbeddedCounterIT extends ExampleProject {
             await().atMost(TIMEOUT)
                     .until(() -> Long.parseLong(leaders().getLast().group(2)) > Long.parseLong(killed.group(2)));
 
-            Process fourth = run("fourth", 1, "start", "4");
+            Process fourth = run("fourth", 1, commands.remove());
+            assertThat(commands).isEmpty();
             awaitVoters(SERVERS);
             assertThat(count(1)).isEqualTo("total 3001"); // three of four, so the new server has it
 

@@ -13,7 +13,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The project in {@code raft-core/example-on-disk}. Its script gives each process a heap of 256 MiB. */
+/**
+ * Runs the commands of {@code large-states.md}, except those for Maven, which {@code .ci/consumers/run} runs. The example's script
+ * gives each process a heap of 256 MiB.
+ */
 @Tag("slow")
 class EmbeddedEventsIT extends ExampleProject {
     private static final int EVENT_BYTES = 64 << 10;
@@ -30,14 +33,18 @@ class EmbeddedEventsIT extends ExampleProject {
     void stateLargerThanTheHeapSurvivesAKilledLeaderAndReachesAFourthServer() throws Exception {
         try (var unused = reservePorts();
                 var observer = new RaftClient(1, "127.0.0.1:" + (ports + 1))) {
-            assertThat(run("init", 1, "init", "1").waitFor()).isZero();
+            var commands = commandsOnPage();
+            assertThat(run("init", 1, commands.remove()).waitFor()).isZero();
             var servers = new HashMap<Long, Process>();
             for (long id = 1; id <= 3; id++) {
-                servers.put(id, start(id));
+                servers.put(id, run("server-" + id, 1, commands.remove()));
                 awaitVoters((int) id);
             }
-            int all = EVENTS + 1_000;
-            Process client = run("client", 1, "append", String.valueOf(all));
+            requireStatusAsOnPage(commands.remove(), "voters [1, 2, 3], leader ");
+            String[] append = commands.remove();
+            int all = Math.max(Integer.parseInt(append[1]), EVENTS + 1_000);
+            append[1] = String.valueOf(all);
+            Process client = run("client", 1, append);
             await().atMost(TIMEOUT.multipliedBy(6))
                     .until(() -> !client.isAlive() || output("client").lines().count() >= EVENTS);
             long killed = observer.status().join().leader();
@@ -46,8 +53,10 @@ class EmbeddedEventsIT extends ExampleProject {
             servers.put(killed, start(killed));
 
             await().atMost(TIMEOUT).until(() -> observer.status().join().firstLogIndex() > 2);
-            servers.put(4L, start(4));
+            servers.put(4L, run("server-4", 1, commands.remove()));
             awaitVoters(SERVERS);
+            requireStatusAsOnPage(commands.remove(), "voters [1, 2, 3, 4], leader ");
+            assertThat(commands).isEmpty();
             List<Long> numbers = output("client").lines().map(Long::valueOf).toList();
             assertThat(numbers).hasSize(all).isSorted();
             for (long server : List.of(4L, killed)) {
@@ -59,6 +68,12 @@ class EmbeddedEventsIT extends ExampleProject {
             }
             assertThat(servers.values()).allMatch(Process::isAlive);
         }
+    }
+
+    private void requireStatusAsOnPage(String[] command, String expected) throws IOException, InterruptedException {
+        assertThat(run("status", 1, command).waitFor()).isZero();
+        assertThat(output("status")).startsWith(expected);
+        assertThat(manual()).contains(expected);
     }
 
     private Process start(long id) throws IOException {

@@ -12,8 +12,11 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -62,7 +65,7 @@ abstract class ExampleProject {
 
     @Test
     void exampleIsShortAndIsInTheManual() throws IOException {
-        String manual = Files.readString(example.resolve("../docs/" + page));
+        String manual = manual();
         long lines = 0;
         for (Path source : sources) {
             String code = Files.readString(source)
@@ -94,6 +97,21 @@ abstract class ExampleProject {
                 .extracting(failure -> failure.getException().getMessage())
                 .isEmpty();
         assertThat(listener.getSummary().getTestsSucceededCount()).isEqualTo(seeds);
+    }
+
+    String manual() throws IOException {
+        return Files.readString(example.resolve("../docs/" + page));
+    }
+
+    /** The arguments of each command at a prompt on the page, in order. All must call this example's script. */
+    Queue<String[]> commandsOnPage() throws IOException {
+        var commands = new ArrayDeque<String[]>();
+        for (String line : manual().lines().filter(each -> each.startsWith("$ ")).toList()) {
+            String[] words = line.replaceFirst(" +#.*", "").split(" +", -1);
+            assertThat(words[1]).isEqualTo("raft-core/" + example.getFileName() + "/run");
+            commands.add(Arrays.copyOfRange(words, 2, words.length));
+        }
+        return commands;
     }
 
     void awaitVoters(int count) {
