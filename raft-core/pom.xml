@@ -19,6 +19,7 @@
     <raftkv.test.order>reversealphabetical</raftkv.test.order>
   </properties>
 
+  <!-- Gson, HdrHistogram and Netty's compression are unused, but not excluded: Maven could then also take them from a user's own code. -->
   <dependencies>
     <dependency>
       <groupId>io.raftkv</groupId>

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples and the recorders in {@code recordings.md} and {@code recorders.md} work as they are printed. */
+/** The examples in {@code recordings.md} work as they are printed, with the recorders that it links to. */
 class ManualTest {
 
     private static final Path MANUAL = Path.of("../raft-core/docs");
@@ -32,7 +32,7 @@ class ManualTest {
 
     @Test
     void recorderForGoWritesARecording() throws IOException, InterruptedException {
-        Files.writeString(directory.resolve("recorder.go"), blocks("go").getFirst());
+        Files.copy(MANUAL.resolve("recorders/recorder.go"), directory.resolve("recorder.go"));
         Files.writeString(
                 directory.resolve("raft.go"), """
                 package main
@@ -61,7 +61,7 @@ class ManualTest {
     void recorderForPythonWritesARecording() throws IOException, InterruptedException {
         Files.writeString(
                 directory.resolve("raft.py"),
-                blocks("python").getFirst() + """
+                Files.readString(MANUAL.resolve("recorders/recorder.py")) + """
                 from types import SimpleNamespace as Object
 
                 def server(name, role):
@@ -105,8 +105,7 @@ class ManualTest {
 
     private static List<String> blocks(String language) throws IOException {
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(MANUAL.resolve("recordings.md"))
-                        + Files.readString(MANUAL.resolve("recorders.md")))
+                .matcher(Files.readString(MANUAL.resolve("recordings.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -22,6 +22,17 @@ import java.util.TreeMap;
  * <p>A server does not store which entries are committed, and may not even have learned it. So recovery keeps all entries
  * of one log. The new cluster may thus have writes whose outcome was unknown to their clients, and it lacks the
  * acknowledged writes that only the lost servers had.
+ *
+ * <p>Work on copies, because recovery changes the survivor's state machine. For a new cluster of one server:
+ *
+ * <pre>{@code
+ * var old = NioDisk.open(copyOfServer1);
+ * var fresh = NioDisk.open(emptyDirectory);
+ * try (var survivor = Survivor.open(old, new Identity(oldClusterId, 1), new InMemoryStateMachine<>(old, new MyState()))) {
+ *     var server = new NewServer(fresh, new Identity(newClusterId, 1), new InMemoryStateMachine<>(fresh, new MyState()));
+ *     RecoverCluster.run(List.of(survivor), newConfiguration, List.of(server));
+ * }
+ * }</pre>
  */
 public final class RecoverCluster {
     /**

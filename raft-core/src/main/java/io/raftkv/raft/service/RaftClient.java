@@ -32,6 +32,9 @@ import java.util.function.Function;
  * actions may block. A future fails with a {@link RaftException}, which says whether the request had an effect; with
  * {@code IllegalArgumentException} if no server would accept the request; or with {@code IllegalStateException} if all
  * servers belong to another cluster or do not serve clients, or if the state throws at a query.
+ *
+ * <p>A request usually ends within a second after its timeout. But a change or transfer that was sent gets 15 s, and a command may
+ * wait for a later command's attempt to register the session.
  */
 public final class RaftClient implements AutoCloseable {
     /** A server needs up to its request timeout for a change or a transfer, and neither can be repeated. */

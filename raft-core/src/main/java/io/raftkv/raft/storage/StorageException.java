@@ -13,7 +13,7 @@ public class StorageException extends RuntimeException {
      * copy of its data (known bug wiped-voter).
      */
     private static final String REMEDY_OF_LOST_DATA =
-            "Rebuild this member from its peers under a new identity (see 'A damaged member' in kv-server/docs/recovery.md, or 'A lost disk' in raft-core/docs/membership.md), or"
+            "Rebuild this member from its peers under a new identity (see 'A damaged member' in kv-server/docs/replace-member.md, or 'A lost disk' in raft-core/docs/membership.md), or"
                     + " restore the data directory from a copy of its latest state";
 
     private boolean isLostData;

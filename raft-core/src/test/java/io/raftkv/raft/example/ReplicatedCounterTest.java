@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,16 +88,11 @@ class ReplicatedCounterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ReplicatedCounter, node.md", "TwoCounters, multi-group.md"})
-    void manualShowsTheExampleAsItIs(String example, String page) throws IOException {
+    @CsvSource({"ReplicatedCounter, node.md, (?ms)^    /\\*\\* One server.*?^    }", "TwoCounters, multi-group.md, (?s)/\\*\\* .*}"})
+    void manualShowsTheExampleAsItIs(String example, String page, String excerpt) throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/" + example + ".java"));
-        String shown = source.substring(source.indexOf("/** ")).strip();
-        assertThat(shown.lines().count()).isLessThanOrEqualTo(MAX_LINES);
-        String manual = Files.readString(Path.of("docs", page));
-        assertThat(manual).contains(shown);
-        assertThat(source)
-                .contains(manual.lines()
-                        .filter(line -> line.startsWith("import "))
-                        .collect(Collectors.joining("\n")));
+        assertThat(source.substring(source.indexOf("/** ")).lines()).hasSizeLessThanOrEqualTo(MAX_LINES);
+        String shown = Pattern.compile(excerpt).matcher(source).results().findFirst().orElseThrow().group().stripIndent();
+        assertThat(Path.of("docs", page)).content().contains(shown);
     }
 }

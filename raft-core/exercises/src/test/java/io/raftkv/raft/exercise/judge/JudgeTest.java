@@ -184,7 +184,7 @@ class JudgeTest {
     }
 
     @Test
-    void pageForTeachersListsThreeMisunderstandingsOfEachExercise() throws IOException {
+    void eachExerciseHasThreeMisunderstandingsThatTheManualDoesNotGiveAway() throws IOException {
         var byExercise = WrongSolution.ALL.stream().collect(Collectors.groupingBy(WrongSolution::exercise));
         String page = Files.readString(Path.of("../docs/teaching.md"));
 
@@ -193,7 +193,7 @@ class JudgeTest {
                 .allSatisfy(
                         exercise -> assertThat(byExercise.get(exercise.name())).hasSizeGreaterThanOrEqualTo(3));
         for (WrongSolution wrong : WrongSolution.ALL) {
-            assertThat(page).contains(wrong.misunderstanding());
+            assertThat(page).doesNotContain(wrong.misunderstanding());
             assertThat(wrong.core().files()).isNotEqualTo(Core.ofProject().files());
         }
     }

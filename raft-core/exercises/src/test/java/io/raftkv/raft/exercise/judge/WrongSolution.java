@@ -10,7 +10,7 @@ import java.util.List;
  * A model-written solution with a typical misunderstanding.
  *
  * @param exercise the name of the exercise
- * @param misunderstanding what the student does, as the page for teachers lists it
+ * @param misunderstanding what the student does
  * @param method the method with the mistake, which the judge must show
  * @param rule a part of the rule that the judge must name
  * @param changes what makes the project's core this solution
