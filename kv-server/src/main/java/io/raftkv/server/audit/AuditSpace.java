@@ -8,7 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** Measures how much the audit log may write before it takes the reserve of the data directory's disk. */
+/**
+ * Measures how much the audit log may write before it takes the reserve of the data directory's disk.
+ *
+ * <p>Two volumes of one pool, as with ZFS or Btrfs, are not recognized as one disk.
+ */
 public final class AuditSpace {
     private AuditSpace() {}
 

@@ -26,7 +26,7 @@ final class IgnoredFlags {
     private static final String V2 = "there is no API v2";
 
     /** Flags that are only accepted with these values, or with an empty one. All others may have any value. */
-    private static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
+    static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
             Map.entry("--wal-dir", Set.of()),
             Map.entry("--discovery", Set.of()),
             Map.entry("--discovery-srv", Set.of()),

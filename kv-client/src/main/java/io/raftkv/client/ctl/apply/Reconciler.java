@@ -9,7 +9,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One run: plans, carries out what is safe now, and plans again, until nothing is left. */
+/**
+ * One run: plans, carries out what is safe now, and plans again, until nothing is left.
+ *
+ * <p>Permissions are granted before others are revoked, and voters that are down are removed first. The run stops at a
+ * change that has no effect.
+ */
 final class Reconciler {
 
     /** Lets time pass while the cluster is not ready for the next step. */

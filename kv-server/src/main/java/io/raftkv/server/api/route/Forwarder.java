@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Passes the calls of clients on to machines that have a replica of their keyspace; see {@link ForwardingService} for
  * the other end. It has its own connections, opened when they are first needed, so no client delays a message of Raft.
  * Thread-safe.
+ *
+ * <p>The calls to one machine share a connection, so on a slow link large calls delay the others, including lease
+ * renewals.
  */
 public final class Forwarder implements AutoCloseable {
 
