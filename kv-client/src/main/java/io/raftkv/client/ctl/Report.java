@@ -19,7 +19,7 @@ public record Report(String subject, List<Finding> findings) {
 
     /** The formats of a report. */
     public enum Output {
-        /** One line for each finding, and one for its remedy. */
+        /** One line for each finding, one for its remedy, and one for its runbook. */
         TEXT,
         /** One object, with the fields {@code healthy} and {@code findings}. */
         JSON
@@ -48,6 +48,7 @@ public record Report(String subject, List<Finding> findings) {
             if (!finding.remedy().isEmpty()) {
                 text.append("  What to do: " + Escapes.of(finding.remedy()) + "\n");
             }
+            text.append("  Runbook: " + finding.problem().runbook() + "\n");
         }
         return text.toString();
     }
@@ -59,7 +60,8 @@ public record Report(String subject, List<Finding> findings) {
                                 "severity", name(finding.problem().severity()))
                         .string("problem", name(finding.problem()))
                         .string("cause", Escapes.of(finding.cause()))
-                        .literal("remedy", EtcdJson.quote(Escapes.of(finding.remedy()))));
+                        .literal("remedy", EtcdJson.quote(Escapes.of(finding.remedy())))
+                        .string("runbook", finding.problem().runbook()));
         return EtcdJson.of(json ->
                         json.literal("healthy", Boolean.toString(isHealthy())).literal("findings", all))
                 + "\n";

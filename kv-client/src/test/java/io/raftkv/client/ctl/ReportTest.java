@@ -20,7 +20,7 @@ class ReportTest {
     void notesAreNotProblems() {
         assertThat(print(Report.Output.TEXT, NOTE)).isZero();
 
-        assertThat(out.toString(UTF_8)).isEqualTo("OK: found nothing wrong with it\nNOTE: busy\n");
+        assertThat(out.toString(UTF_8)).isEqualTo("OK: found nothing wrong with it\nNOTE: busy\n  Runbook: kv-server/docs/limits.md#overload\n");
     }
 
     @Test
@@ -28,7 +28,9 @@ class ReportTest {
         assertThat(print(Report.Output.TEXT, NOTE, DOWN)).isOne();
 
         assertThat(out.toString(UTF_8))
-                .isEqualTo("WARNING: \"ä\"\\x0a\\x1b is down\n  What to do: start it\nNOTE: busy\n");
+                .isEqualTo("WARNING: \"ä\"\\x0a\\x1b is down\n  What to do: start it\n"
+                        + "  Runbook: kv-server/docs/troubleshooting.md#a-server-that-does-not-answer\n"
+                        + "NOTE: busy\n  Runbook: kv-server/docs/limits.md#overload\n");
     }
 
     @Test
@@ -37,7 +39,8 @@ class ReportTest {
 
         assertThat(out.toString(UTF_8))
                 .isEqualTo("{\"healthy\":false,\"findings\":[{\"severity\":\"warning\",\"problem\":\"member_down\","
-                        + "\"cause\":\"\\\"ä\\\"\\\\x0a\\\\x1b is down\",\"remedy\":\"start it\"}]}\n");
+                        + "\"cause\":\"\\\"ä\\\"\\\\x0a\\\\x1b is down\",\"remedy\":\"start it\","
+                        + "\"runbook\":\"kv-server/docs/troubleshooting.md#a-server-that-does-not-answer\"}]}\n");
     }
 
     private int print(Report.Output output, Finding... findings) {

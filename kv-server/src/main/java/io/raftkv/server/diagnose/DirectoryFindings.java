@@ -143,7 +143,7 @@ final class DirectoryFindings {
                         "the cluster was formed twice with the same ids, and the data of the two has nothing in common: "
                                 + paths(own) + " on one side, and " + paths(others) + " on the other",
                         "this command cannot tell which side is the original, and it may be the smaller one; see"
-                                + " 'A second bootstrap' in kv-server/docs/recovery.md");
+                                + " kv-server/docs/split-brain.md");
                 return false;
             }
         }

@@ -100,7 +100,7 @@ final class ServerLog {
                     Problem.OTHER_CLUSTER,
                     "comes from another bootstrap of cluster ",
                     "met a server of a second cluster with the same ids",
-                    "first find out which side has the original data; see 'A second bootstrap' in kv-server/docs/recovery.md"),
+                    "first find out which side has the original data; see kv-server/docs/split-brain.md"),
             new Rule(
                     Problem.CERTIFICATE_INVALID,
                     "^the certificate .* is not valid before ",

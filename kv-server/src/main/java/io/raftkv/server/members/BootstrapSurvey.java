@@ -47,7 +47,7 @@ public record BootstrapSurvey(ServerConfig config, PeerClient peers, ClusterIden
                 .check(peers.runningServers(config.peer().listen(), own, others), LOG::warn);
         if (refusal.isPresent()) {
             throw new StartRefusedException("this start would create a cluster in " + config.dataDir() + ", but "
-                    + refusal.get().message(Bootstrap.ABANDON_FLAG) + ". See kv-server/docs/recovery.md");
+                    + refusal.get().message(Bootstrap.ABANDON_FLAG) + ". See kv-server/docs/bootstrap.md");
         }
     }
 

@@ -205,7 +205,7 @@ final class Rebuild {
                     + " comes from another bootstrap of cluster "
                     + Long.toHexString(answer.getClusterId()) + ", and has none of the data in " + config.dataDir()
                     + ". Nothing has changed. If that data is not the original, move it away and start again; see"
-                    + " 'A second bootstrap' in kv-server/docs/recovery.md");
+                    + " kv-server/docs/split-brain.md");
         }
     }
 }

@@ -180,7 +180,7 @@ public record OfflineRecovery(
                 throw new BackupException(
                         survivors.get(earlier) + " and " + directory
                                 + " come from two bootstraps of cluster " + owner.hexClusterId()
-                                + "; name only those with the original data, see 'A second bootstrap' in kv-server/docs/recovery.md");
+                                + "; name only those with the original data, see kv-server/docs/split-brain.md");
             }
         }
     }

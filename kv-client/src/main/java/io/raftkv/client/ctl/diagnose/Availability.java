@@ -89,7 +89,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     "there are two clusters with the same ids and different data, whose servers refuse each other: servers that"
                             + " had lost their data, or were restored again, have formed the cluster a second time",
                     "before you change anything, find out which side has the original data; it may be the smaller one. See"
-                            + " 'A second bootstrap' in kv-server/docs/recovery.md");
+                            + " kv-server/docs/split-brain.md");
         }
         return areTwo;
     }

@@ -19,7 +19,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String ENLARGE = "enlarge the disk or delete other files";
     private static final String WHEN_BEHIND =
             ". A member that is full and behind may never receive a deletion or a compaction; see"
-                    + " 'A full disk' in kv-server/docs/space.md";
+                    + " 'A full disk' in kv-server/docs/disk-full.md";
 
     /** A server refuses puts if it has less free space than this: its reserve, plus the space for one more write. */
     private static final double FULL_DISK_BYTES = 65 << 20;
