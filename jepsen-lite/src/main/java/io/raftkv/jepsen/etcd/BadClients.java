@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 /**
  * Slow, suspended or greedy clients of one server, with every protocol. Each client has a thread, and reconnects until
  * {@link #close}. Any thread may call the methods.
+ *
+ * <p>They change neither a key nor the revision, so the checkers need not know of them. An upload is a transaction with a
+ * large put and a comparison that fails. It still goes through the log, so the number of greedy uploads in a run is limited.
  */
 final class BadClients implements AutoCloseable {
 

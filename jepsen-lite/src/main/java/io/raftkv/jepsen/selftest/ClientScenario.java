@@ -37,6 +37,9 @@ import java.util.stream.Stream;
  * Gives the client library several bad connections in a row, which random faults seldom do. Many clients work at once with a
  * cluster of their own, which always has a leader, so that each answer can be judged. One follower lags. In every second scenario
  * the clients log in, and their tokens become outdated.
+ *
+ * <p>A write must be applied at most once, and not at all if its failure promises that. A watch must deliver each change
+ * once and in order, unless it was compacted. A lease must last while it can be renewed.
  */
 final class ClientScenario {
     static final Duration TIMEOUT = Duration.ofSeconds(8);

@@ -56,6 +56,9 @@ import java.util.stream.Stream;
  * Does to a cluster of this project's real servers what its operator would, and what random faults never do. It adds a
  * keyspace, lets a member catch up by snapshots of both keyspaces, runs the {@link LibraryScenario}, moves the leader, enables
  * users, and restores a backup. For a cluster of at least three that has recovered; nothing may follow it.
+ *
+ * <p>A wrong answer is a violation, and so is a wait that times out. A write with an unknown outcome, as after an election,
+ * makes the verdict unknown.
  */
 final class OperatorScenario {
 

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Judges the keyspaces after the last fault. It only looks at replicas and sends them no request, because that would
  * wake a group that has gone to rest without a leader.
  *
+ * <p>Each keyspace must have a leader, its voters on distinct machines, and equal stores, and no data of a removed replica
+ * may remain. All groups must then quiesce, and must elect new leaders by themselves when the machine of a leader is cut
+ * off.
+ *
  * @param await is {@link Recovery#await}
  */
 record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicate<BooleanSupplier> await) {

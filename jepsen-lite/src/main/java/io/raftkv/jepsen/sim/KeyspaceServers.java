@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Key-value servers with several keyspaces. The catalog, the control plane, the hosts, the replicas, and the routing
  * and forwarding of requests are those of a real server.
+ *
+ * <p>Requests name their keyspace in a header, never by port or host name. Forwarding takes no time. Each replica has its
+ * own store in memory. Only the first keyspace is checked for prompt answers and for durability, and only its messages
+ * appear in reports.
  */
 final class KeyspaceServers implements Servers<Attempt> {
 

@@ -24,7 +24,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The clients of a described system, and the requests that they make. Thread-safe. */
+/**
+ * The clients of a described system, and the requests that they make. Thread-safe.
+ *
+ * <p>With {@code lin-kv}, two clients of each server only read. They wait while their server is paused and ask just before
+ * it resumes, when a deposed leader is most likely to give a stale answer.
+ */
 final class SystemClients {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Root changes users, roles and permissions, and turns authentication on and off, while clients send all kinds of requests
  * with current, former and forged tokens, and without any.
+ *
+ * <p>Servers of other projects may refuse a valid token, as etcd does after a restart, and need not end a watch that loses
+ * its permission.
  */
 final class AuthWorkload implements Workload {
 

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * All requests about keys, watches, leases and alarms with all their options, on a few keys. Every answer must be the one
  * that the store of its revision gives, and the whole store must be linearizable.
+ *
+ * <p>Keys and values are bytes that need not be UTF-8; a history has one character for each byte. Leases never expire here,
+ * because {@link LeaseWorkload} tests that.
  */
 final class StoreWorkload implements Workload {
     /** Many, because whoever wants to compact less far, such as a nemesis, is refused. */
