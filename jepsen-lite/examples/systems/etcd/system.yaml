@@ -1,5 +1,5 @@
 # Describes real servers for: jepsen-lite run --system system.yaml
-# Commands run in this file's directory, without a shell. The manual's page is jepsen-lite/docs/systems.md.
+# Commands run in this file's directory, without a shell. The manual's page is jepsen-lite/docs/real-servers.md.
 servers: 3
 ports: {client: 2379, peer: 2380}   # each server has its own ${address}; ${port} is the first port
 

@@ -4,39 +4,59 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.system.SystemFile;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.sim.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The manual lists the faults and the workloads that the tester has. */
 class FaultsPageTest {
 
     private static final String HEADER =
-            "| `--nemesis` | what happens | simulation | processes | programs |\n|---|---|---|---|---|\n";
+            "| `--nemesis` | what happens | simulation | `--world process` | `--system` | `--node` |\n|---|---|---|---|---|---|\n";
+
+    /** Faults that are in no list of {@link Nemeses}, by the listed fault that has the same kind of steps. */
+    private static final Map<String, String> VARIANTS = Map.of(
+            "partition-half", Nemeses.ANY_PARTITION,
+            "flapping", Nemeses.FLAPPING_PRIMARIES,
+            "pause", Nemeses.PAUSE_PRIMARIES);
+
+    @TempDir
+    private Path directory;
 
     @Test
     void pageHasEveryFaultAndWhereItWorks() throws IOException {
-        List<String> withProcesses = ProcessDraw.of(ProcessOptions.USUAL, /* workload= */ null, /* nemesis= */ null)
-                .faults();
+        var withProcesses = new ArrayList<>(ProcessDraw.MOUNTING);
+        withProcesses.addAll(ProcessDraw.of(ProcessOptions.USUAL, /* workload= */ null, /* nemesis= */ null)
+                .faults());
         var table = new StringBuilder(HEADER);
-        Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
-                .forEach(fault -> table.append("| `%s` | %s | %s | %s | %s |\n"
+        for (Nemesis listed : listedFaults()) {
+            // Without an action of a system file, its steps are plain kills and partitions.
+            boolean isPlain = SystemNemeses.ALL.contains(listed) && !SystemNemeses.has(listed.name());
+            for (Nemesis fault : withVariant(listed)) {
+                table.append("| `%s` | %s | %s | %s | %s | %s |\n"
                         .formatted(
                                 fault.name(),
                                 fault.description(),
-                                mark(Nemeses.all().contains(fault)),
-                                mark(
-                                        fault,
-                                        withProcesses.contains(fault.name())
-                                                || ProcessDraw.MOUNTING.contains(fault.name())),
-                                mark(fault, NodeWorld.nemeses().contains(fault.name())))));
+                                Nemeses.ofKeyspaces().contains(listed)
+                                        ? "with keyspaces"
+                                        : mark(isPlain || Nemeses.all().contains(listed)),
+                                mark(fault, isPlain || withProcesses.contains(listed.name())),
+                                mark(fault, systemFileAllows(fault)),
+                                mark(fault, NodeWorld.nemeses().contains(fault.name()))));
+            }
+        }
 
         String page = Files.readString(Path.of("docs/faults.md"));
         assertThat(page).contains(HEADER);
@@ -44,6 +64,30 @@ class FaultsPageTest {
         String right = page.substring(0, start) + table + page.substring(page.indexOf("\n\n", start) + 1);
         Files.writeString(Path.of("target/faults.md"), right);
         assertThat(page).as("copy target/faults.md to docs/faults.md").isEqualTo(right);
+    }
+
+    private static List<Nemesis> listedFaults() {
+        return Stream.of(Nemeses.all(), Nemeses.ofProcesses(), SystemNemeses.ALL, Nemeses.ofKeyspaces())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Nemesis> withVariant(Nemesis fault) {
+        String variant = VARIANTS.get(fault.name());
+        return variant == null ? List.of(fault) : Nemeses.parse(fault.name() + "+" + variant);
+    }
+
+    private boolean systemFileAllows(Nemesis fault) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("system.yaml"),
+                Files.readString(Path.of("examples/systems/etcd/system.yaml")) + "faults: [" + fault.name() + "]\n");
+        try {
+            SystemFile.read(file);
+            return !SystemFile.IMPOSSIBLE_FAULTS.contains(fault.name());
+        } catch (RuntimeException refusal) {
+            assertThat(refusal).hasMessageContaining("unknown fault");
+            return false;
+        }
     }
 
     private static String mark(Nemesis fault, boolean works) {
@@ -55,14 +99,11 @@ class FaultsPageTest {
     }
 
     @Test
-    void everyWorkloadAndEveryFaultOfKeyspacesHasARow() throws IOException {
-        assertRows("workloads", Workloads.all().stream().map(Workloads.Entry::name));
-        assertRows("keyspaces", Nemeses.ofKeyspaces().stream().map(Nemesis::name));
-    }
-
-    private static void assertRows(String page, Stream<String> names) throws IOException {
-        assertThat(Files.readString(Path.of("docs", page + ".md")))
-                .contains(names.map(name -> "\n| `" + name + "` |").toList());
+    void everyWorkloadHasARow() throws IOException {
+        assertThat(Files.readString(Path.of("docs/workloads.md")))
+                .contains(Workloads.all().stream()
+                        .map(workload -> "\n| `" + workload.name() + "` |")
+                        .toList());
     }
 
     @Test
