@@ -50,8 +50,12 @@ fi
 #   AOTAdapterCaching, AOTStubCaching
 #                          would put machine code for this processor into the archive, which an image carries to others
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
+#
+# Flags that are absent on purpose: a later C1 (the first compiler) makes a start cheaper, but the first requests slower, and more
+# inlining in C1 slows both. A class archive at a fixed address would weaken address randomization. Compact object headers,
+# Netty's other allocators and a lower priority for the compilers gain nothing.
 raftkv_exec_with_flags() {
-  # Huge pages save processor time under load, for some memory (benchmarks/docs/path.md). Only where Linux offers them on
+  # Huge pages save about a tenth of the processor time under load, for 20 MiB when idle. Only where Linux offers them on
   # request: elsewhere they are used anyway, or the JVM would warn.
   if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
     set -- -XX:+UseTransparentHugePages "$@"
