@@ -131,6 +131,7 @@
         <include>raft-core/bin</include>
         <include>raft-core/bin/exercise</include>
         <include>raft-core/bin/explorer</include>
+        <include>raft-core/bin/manual</include>
         <include>raft-core/bin/scenario</include>
         <include>raft-core/exercises</include>
         <include>raft-core/exercises/raft</include>
@@ -249,6 +250,10 @@
         <include>jepsen-lite/examples/systems/redis-aof</include>
         <include>jepsen-lite/examples/systems/redis-aof/client.py</include>
         <include>jepsen-lite/examples/systems/redis-aof/system.yaml</include>
+        <include>jepsen-lite/examples/systems/tutorial</include>
+        <include>jepsen-lite/examples/systems/tutorial/client.py</include>
+        <include>jepsen-lite/examples/systems/tutorial/server.py</include>
+        <include>jepsen-lite/examples/systems/tutorial/system.yaml</include>
         <include>jepsen-lite/examples/systems/zookeeper</include>
         <include>jepsen-lite/examples/systems/zookeeper/client.py</include>
         <include>jepsen-lite/examples/systems/zookeeper/reads.yaml</include>
@@ -310,6 +315,15 @@
         <include>raft-core/exercises/raft/stage-6.md</include>
         <include>raft-core/exercises/raft/stage-7.md</include>
         <include>raft-core/exercises/raft/stage-8.md</include>
+        <include>raft-core/exercises/src</include>
+        <include>raft-core/exercises/src/test</include>
+        <include>raft-core/exercises/src/test/java</include>
+        <include>raft-core/exercises/src/test/java/io</include>
+        <include>raft-core/exercises/src/test/java/io/raftkv</include>
+        <include>raft-core/exercises/src/test/java/io/raftkv/raft</include>
+        <include>raft-core/exercises/src/test/java/io/raftkv/raft/exercise</include>
+        <include>raft-core/exercises/src/test/java/io/raftkv/raft/exercise/judge</include>
+        <include>raft-core/exercises/src/test/java/io/raftkv/raft/exercise/judge/WrongSolution.java</include>
         <include>raft-core/explorer/explorer.png</include>
         <include>raft-core/src</include>
         <include>raft-core/src/main</include>
@@ -328,6 +342,12 @@
         <include>raft-core/testkit/src/main</include>
         <include>raft-core/testkit/src/main/java/**</include>
       </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${raftkv.manual}</directory>
+      <outputDirectory>manual</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -17,6 +17,8 @@
 
   <properties>
     <root>${project.basedir}/../..</root>
+    <!-- The site to ship, which raft-core/bin/manual builds and names. By default there is none, so Maven needs no Python. -->
+    <raftkv.manual>${project.build.directory}/no-manual</raftkv.manual>
     <commonmark.version>0.33.0</commonmark.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -36,6 +36,7 @@ final class Browser implements AutoCloseable {
     private final OutputStream commands;
     private final InputStream answers;
     private final List<JsonElement> uncaught = new ArrayList<>();
+    private boolean offline;
     private int lastId;
     private String session = "";
 
@@ -70,6 +71,29 @@ final class Browser implements AutoCloseable {
                 .getAsString();
         send("Runtime.enable", Map.of());
         send("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+    }
+
+    /** Cuts off the network. From now on, a request to it and an error in the console are treated as uncaught exceptions. */
+    void goOffline() throws IOException {
+        offline = true;
+        send("Log.enable", Map.of());
+        send("Network.enable", Map.of());
+        send(
+                "Network.emulateNetworkConditions",
+                Map.of("offline", true, "latency", 0, "downloadThroughput", -1, "uploadThroughput", -1));
+    }
+
+    private boolean isFailure(String event, JsonObject details) {
+        return switch (event) {
+            case "Runtime.exceptionThrown" -> true;
+            case "Runtime.consoleAPICalled" ->
+                offline && details.get("type").getAsString().equals("error");
+            case "Log.entryAdded" ->
+                details.getAsJsonObject("entry").get("level").getAsString().equals("error");
+            case "Network.requestWillBeSent" ->
+                details.getAsJsonObject("request").get("url").getAsString().startsWith("http");
+            default -> false;
+        };
     }
 
     /** Opens a page, and waits until its scripts have run. */
@@ -255,7 +279,7 @@ final class Browser implements AutoCloseable {
         commands.flush();
         while (true) {
             JsonObject answer = receive();
-            if (answer.has("method") && answer.get("method").getAsString().equals("Runtime.exceptionThrown")) {
+            if (answer.has("method") && isFailure(answer.get("method").getAsString(), answer.getAsJsonObject("params"))) {
                 uncaught.add(answer.get("params"));
             } else if (answer.has("id") && answer.get("id").getAsInt() == id) {
                 if (answer.has("error")) {

@@ -1,10 +1,9 @@
-name: explorer
+name: manual
 
-# Publishes the page on which one steps through the Raft core, and the page with the lessons about distributed data.
+# Publishes the manual with its Javadoc, the explorer and the lessons.
 on:
   push:
     branches: [main]
-    paths: [raft-core/**, jepsen-lite/**]
   workflow_dispatch:
 
 permissions:
@@ -29,11 +28,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: raft-core/bin/explorer --print
-      - run: cp raft-core/explorer/target/page/explorer.html raft-core/explorer/target/page/index.html
-      - run: jepsen-lite/bin/jepsen-lite lesson --page raft-core/explorer/target/page/lessons.html
+      - run: raft-core/bin/manual --print
       - uses: actions/upload-pages-artifact@v5
         with:
-          path: raft-core/explorer/target/page
+          path: target/manual
       - id: deployment
         uses: actions/deploy-pages@v5

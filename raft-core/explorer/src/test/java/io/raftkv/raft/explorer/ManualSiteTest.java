@@ -1,0 +1,134 @@
+package io.raftkv.raft.explorer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The manual's site in Chromium, from files and without a network. Saves screenshots in {@code target/pictures}. Runs only with
+ * {@code -Draftkv.manual.page=$(raft-core/bin/manual --print)}.
+ */
+@EnabledIfSystemProperty(named = "raftkv.manual.page", matches = ".+")
+class ManualSiteTest {
+
+    private static final int PHONE = 390;
+    private static final List<Integer> WIDTHS = List.of(PHONE, 1366);
+    private static final Pattern LINK = Pattern.compile("<(?:a|img) [^>]*?(?:href|src)=\"(?!https://)([^\"]+)\"");
+    private static final String SEARCH = "[...document.body.children].find(each => each.shadowRoot)?.shadowRoot";
+
+    private static final Map<Path, String> pages = new HashMap<>();
+    private static Path site;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start(@TempDir Path profile) throws IOException {
+        site = Path.of(System.getProperty("raftkv.manual.page")).getParent();
+        try (var files = Files.walk(site)) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".html")).toList()) {
+                pages.put(file, Files.readString(file));
+            }
+        }
+        browser = new Browser(profile);
+        browser.goOffline();
+    }
+
+    @AfterAll
+    static void stop() {
+        browser.close();
+    }
+
+    @Test
+    void everyLinkLeadsToAFileAndAnAnchor() {
+        var dead = new ArrayList<String>();
+        pages.forEach((page, html) -> LINK.matcher(html).results().forEach(link -> {
+            var uri = URI.create(link.group(1));
+            Path file = uri.getPath().isEmpty() ? page : page.resolveSibling(uri.getPath()).normalize();
+            String id = uri.getFragment() == null ? "" : uri.getFragment().replace("<init>", "&lt;init&gt;");
+            if (!Files.isRegularFile(file) || !(id.isEmpty() || pages.get(file).contains("id=\"" + id + '"'))) {
+                dead.add(site.relativize(page) + ": " + uri);
+            }
+        }));
+        assertThat(dead).isEmpty();
+    }
+
+    @Test
+    void everyPageInTheNavigationDrawsItsDiagramsAndFitsTheWindow() throws IOException {
+        browser.open(site.toUri() + "index.html");
+        var urls = links("document", ".md-nav--primary a:not([href*='#'])");
+        assertThat(urls).contains("api/index.html", "explorer.html", "lessons.html", "kv-server/docs/install.html");
+        var tooWide = new ArrayList<String>();
+        for (String url : urls) {
+            browser.open(site.toUri() + url);
+            int diagrams = pages.get(site.resolve(url)).split("<pre class=\"mermaid\"", -1).length - 1;
+            browser.await("document.querySelectorAll('div.mermaid').length === " + diagrams);
+            for (int width : WIDTHS) {
+                browser.resize(width, 800);
+                if (browser.evaluate("document.documentElement.scrollWidth > innerWidth").equals("true")) {
+                    tooWide.add(url + " at " + width);
+                }
+                if (url.matches("(api/)?index.html|.*/(architecture|recovery).html")) {
+                    browser.assertInView("manual-" + url.replaceAll(".*docs/|/index|.html", "") + "-" + width);
+                }
+            }
+        }
+        assertThat(tooWide).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "split brain, kv-server/docs/split-brain",
+        "quorum lost, kv-server/docs/recovery",
+        "restore backup, kv-server/docs/restore",
+        "nextIndex, raft-core/src/main/java/io/raftkv/raft/core/index",
+        "fsync, kv-server/docs/guarantees",
+        "exactly once, raft-core/docs/sessions",
+        "GitHub Actions, jepsen-lite/docs/ci",
+        "disk full, kv-server/docs/disk-full"
+    })
+    void answerIsAmongTheFirstThreeHits(String query, String answer) throws IOException {
+        for (int width : WIDTHS) {
+            browser.resize(width, 800);
+            browser.open(site.toUri() + "index.html");
+            browser.click(width == PHONE ? ".md-header__button[for=__search]" : ".md-search__button");
+            browser.await(SEARCH + "?.activeElement?.matches('input')");
+            for (char key : query.toCharArray()) {
+                browser.press(String.valueOf(key), Character.toUpperCase(key));
+            }
+            browser.await(SEARCH + ".querySelector('ol a')");
+            browser.assertInView("manual-search-" + width);
+            var hits = links(SEARCH, "ol a").stream().limit(3).toList();
+            System.out.println(query + " at " + width + ": " + hits);
+            assertThat(hits).anyMatch(hit -> hit.startsWith(answer + ".html"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#5", "#5.t2.d1@1"})
+    void linkToARunAtTheRootOpensTheExplorer(String run) throws IOException {
+        browser.open(site.toUri() + "index.html" + run);
+        assertThat(browser.evaluate("location.href")).endsWith("explorer.html" + run);
+    }
+
+    private static List<String> links(String root, String selector) throws IOException {
+        return browser.evaluate("[...%s.querySelectorAll(\"%s\")].map(a => a.href).join('\\n')".formatted(root, selector))
+                .lines()
+                .map(url -> site.toUri().relativize(URI.create(url)).toString())
+                .toList();
+    }
+}

@@ -1,0 +1,144 @@
+"""Builds the site in target/manual. Run it through raft-core/bin/manual, which installs and builds what it needs.
+
+Zensical wants all pages in one directory, and its Markdown differs from GitHub's in lists and tables. So this script gives it
+copies in which a CommonMark parser has already rendered everything but headings and code blocks.
+"""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import sysconfig
+from pathlib import Path
+
+from markdown_it import MarkdownIt
+from markdown_it.tree import SyntaxTreeNode
+
+HERE = Path("raft-core/manual")
+TOOLS = Path("target/manual-tools")
+WORK = Path("target/manual-build")
+SITE = Path("target/manual")
+LIBRARIES = ["raft-core", "kv-client", "jepsen-lite"]
+SOURCE_ROOTS = [".", "common", "testkit", "course", "checker", "model-checker"]
+MARKDOWN = MarkdownIt("commonmark").enable(["table", "strikethrough"])
+
+
+def staged(path: Path | str) -> Path:
+    file = WORK / "docs" / path
+    file.parent.mkdir(parents=True, exist_ok=True)
+    return file
+
+
+def write_page(path: Path | str, text: str, **properties: object) -> None:
+    staged(path).write_text(f"---\n{json.dumps(properties)}\n---\n\n{text}\n")
+
+
+def find_pages() -> set[Path]:
+    files = (file for module in [*LIBRARIES, "kv-server", "benchmarks"] for file in Path(module).rglob("*.md"))
+    return {Path("README.md"), *(file for file in files if not {"target", "resources"} & set(file.parts))}
+
+
+def stage_link(page: Path, link: str) -> str:
+    """Adds the picture or source file that a link names to the site, and returns the link to use there."""
+    path = link.partition("#")[0]
+    if not path or ":" in path:
+        return link
+    file = Path(os.path.normpath(page.parent / path))
+    if not file.is_file() or ".." in file.parts:
+        sys.exit(f"manual: {page} links to {link}, which is not a file of the project")
+    if file.suffix == ".md":
+        return link.replace("README.md", "index.md").replace(".md", ".html")
+    if file.suffix in {".png", ".svg"}:
+        shutil.copy(file, staged(file))
+        return link
+    text = f"# {file.name}\n\n`{file}`\n\n``````{file.suffix[1:]}\n{file.read_text()}\n``````"
+    write_page(f"{file}.md", text, search={"exclude": True}, hide=["navigation", "toc"])
+    return f"{path}.html"
+
+
+def stage_page(page: Path) -> None:
+    text = page.read_text()
+    tree = SyntaxTreeNode(MARKDOWN.parse(text))
+    for node in tree.walk(include_self=False):
+        for name in {"href", "src"} & node.attrs.keys():
+            node.attrs[name] = stage_link(page, str(node.attrs[name]))
+    blocks = []
+    for node in tree.children:
+        if node.type == "heading":
+            blocks.append(f"{'#' * int(node.tag[1])} {node.children[0].content}")
+        elif node.type == "fence":
+            blocks.append(f"{node.markup}{node.info.partition(' ')[0]}\n{node.content}{node.markup}")
+        else:
+            blocks.append(MARKDOWN.renderer.render(node.to_tokens(), MARKDOWN.options, {}))
+    write_page(page, "\n\n".join(blocks), home=page == Path("README.md"), diagrams="```mermaid" in text)
+
+
+def stage_scripts() -> None:
+    """Adds other projects' scripts, and their licences. Javadoc brings its own, in api/legal."""
+    modules = TOOLS / "node_modules"
+    shutil.copy(modules / "@mermaid-js/tiny/dist/mermaid.tiny.js", staged("assets/mermaid.js"))
+    shutil.copy(modules / "iframe-worker/shim/index.js", staged("assets/iframe-worker.js"))
+    sections = ["# Licences of this site", "The Javadoc's are in the directory `api/legal`."]
+    for directory, pattern in (modules, "**/LICENSE"), (Path(sysconfig.get_path("purelib")), "zensical_ui*/**/LICENSE*"):
+        for file in sorted(directory.glob(pattern)):
+            sections.append(f"`{file.relative_to(directory)}`\n\n``````\n{file.read_text()}\n``````")
+    write_page("licences.md", "\n\n".join(sections), search={"exclude": True})
+
+
+def is_internal(source: Path) -> bool:
+    files = source, source.with_name("package-info.java")
+    return any(file.exists() and re.search(r"(?m)^@[\w.]*Internal\b", file.read_text()) for file in files)
+
+
+def build_javadoc(javadoc: str, java_version: int) -> Path:
+    """One Javadoc for all libraries. Maven's plugin could leave out internal packages, but not internal types."""
+    api = TOOLS / "api"
+    roots = [Path(library, root, "src/main/java") for library in LIBRARIES for root in SOURCE_ROOTS]
+    overviews = [Path(library, "src/main/javadoc/overview.html") for library in LIBRARIES]
+    files = [file for root in roots for file in root.rglob("*")]
+    if api.exists() and all(file.stat().st_mtime < api.stat().st_mtime for file in [*files, *overviews, Path(__file__)]):
+        return api
+    print("manual: generating the Javadoc", file=sys.stderr)
+    bodies = (re.split("</?body>|<h1>Internal", file.read_text())[1].replace("h1>", "h3>") for file in overviews)
+    overview = "".join(f"<h2>{library}</h2>{body}" for library, body in zip(LIBRARIES, bodies))
+    (WORK / "overview.html").write_text(f"<body>{overview}</body>")
+    jars = ["jepsen-lite/target/classes", *Path("jepsen-lite/target/lib").glob("*.jar"), *TOOLS.glob("junit/*.jar")]
+    command = [javadoc, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-quiet", "-Xdoclint:none", "-notimestamp"]
+    command += ["-d", WORK / "api", "-cp", ":".join(map(str, jars)), "-overview", WORK / "overview.html"]
+    command += ["-windowtitle", "raft-kv", "-header", '<a href="{@docRoot}/../index.html">Manual</a>']
+    command += ["--no-fonts"] if java_version >= 23 else []
+    run(*command, *(file for file in files if file.suffix == ".java" and not is_internal(file)))
+    shutil.rmtree(api, ignore_errors=True)
+    return (WORK / "api").rename(api)
+
+
+def run(*command: Path | str) -> None:
+    if subprocess.run(command, check=False).returncode != 0:
+        sys.exit("manual: the build failed, see above")
+
+
+def main(javadoc: str, java_version: str) -> None:
+    pages = find_pages()
+    listed = set(map(Path, re.findall(r"\S+\.md\b", (HERE / "mkdocs.yml").read_text())))
+    for page in sorted(pages ^ listed):
+        sys.exit(f"manual: {page} {'is missing from' if page in pages else 'does not exist, but is in'} {HERE}/mkdocs.yml")
+    shutil.rmtree(WORK, ignore_errors=True)
+    shutil.copytree(HERE, WORK)
+    for page in sorted(pages):
+        stage_page(page)
+    stage_scripts()
+    shutil.copy("raft-core/explorer/target/page/explorer.html", staged("explorer.html"))
+    shutil.copy("jepsen-lite/target/lessons.html", staged("lessons.html"))
+    shutil.copytree(build_javadoc(javadoc, int(java_version)), staged("api"), ignore=shutil.ignore_patterns("legal"))
+    print("manual: generating the pages", file=sys.stderr)
+    run(sys.executable, "-m", "zensical", "build", "--strict", "--config-file", WORK / "mkdocs.yml")
+    shutil.copytree(TOOLS / "api/legal", WORK / "site/api/legal")  # only now, or its Markdown files would become pages
+    (WORK / "site/404.html").unlink()  # its links work only at the root of a host
+    shutil.rmtree(SITE, ignore_errors=True)
+    (WORK / "site").rename(SITE)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

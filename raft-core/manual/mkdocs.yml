@@ -1,0 +1,159 @@
+# Zensical's configuration. Paths are relative to the root of the project; see build.py.
+site_name: raft-kv
+copyright: Apache-2.0
+theme:
+  custom_dir: theme
+  font: false
+  features: [content.code.copy, navigation.footer, navigation.sections, navigation.tabs]
+plugins: [search, offline]
+extra:
+  polyfills: [assets/iframe-worker.js]
+markdown_extensions:
+  - toc:
+      permalink: true
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # GitHub's anchors
+  - pymdownx.highlight
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
+
+# Every page must be listed. ManualIT limits those that are marked as a task to 1,000 words.
+nav:
+  - Home: README.md
+  - Learn:
+      - raft-core/docs/learning-path.md
+      - raft-core/docs/explorer.md
+      - Open the explorer: explorer.html
+      - jepsen-lite/docs/lessons.md
+      - Open the lessons: lessons.html
+      - Read the code:
+          - raft-core/docs/one-file.md
+          - raft-core/src/main/java/io/raftkv/raft/core/README.md
+          - raft-core/docs/tour.md
+          - raft-core/docs/debugging.md
+          - raft-core/docs/recordings.md
+      - Exercises:
+          - raft-core/exercises/README.md
+          - raft-core/docs/teaching.md # task
+      - Write all of Raft:
+          - raft-core/exercises/raft/README.md
+          - raft-core/exercises/raft/stage-1.md
+          - raft-core/exercises/raft/stage-2.md
+          - raft-core/exercises/raft/stage-3.md
+          - raft-core/exercises/raft/stage-4.md
+          - raft-core/exercises/raft/stage-5.md
+          - raft-core/exercises/raft/stage-6.md
+          - raft-core/exercises/raft/stage-7.md
+          - raft-core/exercises/raft/stage-8.md
+  - Run:
+      - kv-server/README.md
+      - kv-server/docs/local-cluster.md
+      - kv-server/docs/data-model.md
+      - kv-server/docs/guarantees.md
+      - kv-server/docs/etcd-differences.md
+      - kv-server/docs/sizing.md
+      - Runbooks:
+          - kv-server/docs/troubleshooting.md
+          - kv-server/docs/replace-member.md # task
+          - kv-server/docs/recovery.md # task
+          - kv-server/docs/restore.md # task
+          - kv-server/docs/disk-full.md # task
+          - kv-server/docs/split-brain.md # task
+      - Install:
+          - kv-server/docs/install.md # task
+          - kv-server/docs/kubernetes.md # task
+          - kv-server/docs/terraform.md # task
+          - kv-server/docs/migrate-from-etcd.md # task
+      - Configure:
+          - kv-server/docs/configuration.md
+          - kv-server/docs/flags.md
+          - kv-server/docs/tls.md
+          - kv-server/docs/users.md # task
+          - kv-server/docs/limits.md
+      - Operate:
+          - kv-server/docs/bootstrap.md
+          - kv-server/docs/members.md # task
+          - kv-server/docs/backup.md # task
+          - kv-server/docs/space.md
+          - kv-server/docs/upgrade.md # task
+          - kv-server/docs/monitoring.md
+          - kv-server/docs/metrics.md
+          - kv-server/docs/audit-log.md
+          - kv-server/docs/keyspaces.md # task
+          - kv-server/docs/keyspaces-operation.md
+      - Clients:
+          - kv-client/README.md
+          - kv-client/docs/kvctl.md
+          - kv-client/docs/etcdctl-differences.md
+          - kv-client/docs/diagnose.md
+          - kv-client/docs/undo.md # task
+          - kv-client/docs/apply.md # task
+          - kv-client/docs/java-client.md
+          - kv-server/docs/http-api.md
+  - Test:
+      - jepsen-lite/README.md
+      - jepsen-lite/docs/first-test.md # task
+      - jepsen-lite/docs/modes.md
+      - Guides:
+          - jepsen-lite/docs/real-servers.md # task
+          - jepsen-lite/docs/power-loss.md # task
+          - jepsen-lite/docs/ci.md # task
+          - jepsen-lite/docs/running.md
+          - jepsen-lite/docs/junit.md # task
+          - jepsen-lite/docs/state-machines.md
+          - jepsen-lite/docs/maelstrom.md
+          - jepsen-lite/docs/processes.md
+          - jepsen-lite/docs/check-history.md
+          - jepsen-lite/docs/model-checking.md
+      - Reference:
+          - jepsen-lite/docs/verdicts.md
+          - jepsen-lite/docs/faults.md
+          - jepsen-lite/docs/schedules.md
+          - jepsen-lite/docs/workloads.md
+          - jepsen-lite/docs/checks.md
+          - jepsen-lite/docs/system-file.md
+          - jepsen-lite/docs/maelstrom-protocol.md
+          - jepsen-lite/examples/README.md
+          - jepsen-lite/examples/systems/README.md
+      - What it finds:
+          - jepsen-lite/docs/injected-bugs.md
+          - jepsen-lite/docs/coverage.md
+          - jepsen-lite/docs/etcd-bugs.md
+  - Embed:
+      - raft-core/README.md
+      - raft-core/docs/comparison.md
+      - raft-core/docs/dependencies.md
+      - Guides:
+          - raft-core/docs/embed.md # task
+          - raft-core/docs/large-states.md # task
+          - raft-core/docs/sessions.md
+          - raft-core/docs/client.md
+          - raft-core/docs/leadership.md
+          - raft-core/docs/membership.md # task
+      - Reference:
+          - raft-core/docs/node.md
+          - raft-core/docs/multi-group.md
+          - raft-core/docs/configuration.md
+          - raft-core/docs/metrics.md
+  - Javadoc: api/index.html
+  - Benchmarks:
+      - benchmarks/README.md
+      - benchmarks/docs/pace.md
+      - benchmarks/docs/server.md
+      - benchmarks/docs/large.md
+      - benchmarks/docs/scaling.md
+      - benchmarks/docs/failover.md
+      - benchmarks/docs/library.md
+      - benchmarks/docs/path.md
+      - benchmarks/docs/jmh.md
+  - Project:
+      - raft-core/docs/architecture.md
+      - raft-core/docs/platforms.md
+      - raft-core/docs/glossary.md
+      - raft-core/docs/contributing.md
+      - raft-core/testkit/README.md
+      - raft-core/course/README.md
+      - jepsen-lite/course/README.md
+      - Licences of this site: licences.html
