@@ -1,5 +1,6 @@
 package io.raftkv.manual;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Everything that the manual refers to exists. */
+/** Everything that the manual refers to exists, and the manual stays short. */
 @Tag("slow")
 class ManualIT {
 
@@ -25,10 +26,15 @@ class ManualIT {
     private static final List<String> MODULES =
             List.of("raft-core", "kv-server", "kv-client", "jepsen-lite", "benchmarks");
     private static final Pattern SCRIPT = Pattern.compile("(?:[a-z-]+/bin|\\.ci)/[a-z/-]*[a-z]");
+    private static final Pattern TASK_PAGE = Pattern.compile("(\\S+\\.md) # task");
+
+    /** Such as {@code kv-server/docs/a.md#b}, {@code docs/a.md}, {@code a.md#b} or {@code 'Heading' in docs/a.md}. */
+    private static final Pattern MENTION = Pattern.compile("(?:'([^'\n]+)' in )?((?:(?:" + String.join("|", MODULES)
+            + "|docs)/[\\w/-]+\\.md)|\\b[\\w-]+\\.md(?=#))(?:#([\\w-]+))?");
 
     /** Flags of shell scripts and of other programs, and flags that a page names because we lack them. */
     private static final Set<String> OTHER_FLAGS =
-            Set.of(("--auth-jwt-token --cors --debug --discovery-srv --keepalive-time"
+            Set.of(("--archive --auth-jwt-token --cors --debug --discovery-srv --keepalive-time"
                             + " --max-recv-bytes --no-block --peer-crl-file --print --progress-notify --storage.tsdb.retention.time --stream"
                             + " --privileged --enable-native-access --sun-misc-unsafe-memory-access")
                     .split(" ", -1));
@@ -44,18 +50,22 @@ class ManualIT {
 
     private static List<Page> pagesIn(Path root) throws IOException {
         var found = new ArrayList<>(List.of(Page.read(root.resolve("README.md"))));
-        for (String module : MODULES) {
-            try (var files = Files.walk(root.resolve(module))) {
-                files.filter(file -> file.toString().endsWith(".md"))
-                        .filter(file -> isPage(root.relativize(file).toString().replace('\\', '/')))
-                        .forEach(file -> found.add(Page.read(file)));
-            }
-        }
+        filesIn(root, "(?!.*/resources/).*\\.md").forEach(file -> found.add(Page.read(file)));
         return found;
     }
 
-    private static boolean isPage(String path) {
-        return !path.contains("/target/") && !path.contains("/resources/");
+    /** The source files of all modules whose relative paths match. */
+    private static List<Path> filesIn(Path root, String regex) throws IOException {
+        var found = new ArrayList<Path>();
+        var wanted = Pattern.compile("(?!.*/target/)" + regex).asMatchPredicate();
+        for (String module : MODULES) {
+            try (var files = Files.walk(root.resolve(module))) {
+                files.filter(file -> wanted.test(root.relativize(file).toString().replace('\\', '/')))
+                        .filter(Files::isRegularFile)
+                        .forEach(found::add);
+            }
+        }
+        return found;
     }
 
     private static List<String> findings(List<Page> all, Function<Page, Stream<String>> check) {
@@ -98,6 +108,74 @@ class ManualIT {
         return files.filter(file -> file.toString().endsWith(".md"))
                 .map(Page::read)
                 .flatMap(page -> page.links().stream().map(page::target));
+    }
+
+    @Test
+    void manualHasAtMost50000WordsWithoutTheExerciseSheets() {
+        assertThat(pages.stream()
+                        .filter(page -> !page.file().startsWith(ROOT.resolve("raft-core/exercises/raft")))
+                        .mapToLong(Page::words)
+                        .sum())
+                .isLessThanOrEqualTo(50_000);
+    }
+
+    @Test
+    void noTaskPageHasMoreThan1000Words() throws IOException {
+        String navigation = Files.readString(ROOT.resolve("raft-core/manual/mkdocs.yml"));
+        assertThat(TASK_PAGE.matcher(navigation).results().map(task -> ROOT.resolve(task.group(1))))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(Page.read(file).words()).isLessThanOrEqualTo(1000));
+    }
+
+    @Test
+    void onlyPunctuationAndCheckedTablesAreNotCounted(@TempDir Path directory) throws IOException {
+        var page = Page.read(Files.writeString(directory.resolve("a.md"), """
+                | one | `two` |
+                <!-- checked by SomeTest -->
+                | not counted |
+                * $three
+                <!-- end -->
+                """));
+        assertThat(page.words()).isEqualTo(3);
+        assertThat(page.checkingTests()).containsExactly("SomeTest");
+    }
+
+    @Test
+    void everyCheckedTableNamesAnExistingTest() throws IOException {
+        var tests = filesIn(ROOT, ".*/src/test/.*(Test|IT)\\.java").stream()
+                .map(file -> file.getFileName().toString())
+                .toList();
+        assertThat(findings(pages, page -> page.checkingTests().filter(test -> !tests.contains(test + ".java"))))
+                .isEmpty();
+    }
+
+    @Test
+    void everyPageAndHeadingThatCodeUnitsOrAlertsMentionExists() throws IOException {
+        var dead = new ArrayList<String>();
+        for (Path file : filesIn(ROOT, "(?!.*/src/test/).*/(src/main|bin|ci|distribution|examples)/.*(?<!\\.md)")) {
+            deadMentions(Files.readString(file, ISO_8859_1)).forEach(mention -> dead.add(file + ": " + mention));
+        }
+        assertThat(dead).isEmpty();
+        assertThat(deadMentions("kv-server/docs/tls.md, docs/no.md, tls.md#no, 'No' in docs/tls.md"))
+                .containsExactly("docs/no.md", "tls.md#no", "'No' in docs/tls.md");
+    }
+
+    private static Stream<String> deadMentions(String source) {
+        String withJoinedStrings = source.replaceAll("\"\\s+\\+ \"", "");
+        return withJoinedStrings
+                .lines()
+                .filter(line -> line.contains(".md"))
+                .flatMap(line -> MENTION.matcher(line).results())
+                .filter(mention -> pages.stream().noneMatch(page -> isMeant(page, mention)))
+                .map(MatchResult::group);
+    }
+
+    private static boolean isMeant(Page page, MatchResult mention) {
+        String heading = mention.group(1);
+        String anchor = mention.group(3);
+        return page.file().endsWith(mention.group(2))
+                && (heading == null || page.text().contains("# " + heading + "\n"))
+                && (anchor == null || page.anchors().contains(anchor));
     }
 
     @Test

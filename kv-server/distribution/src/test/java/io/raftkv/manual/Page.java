@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.IdGenerator;
@@ -25,19 +27,22 @@ import org.commonmark.renderer.text.TextContentRenderer;
  * @param anchors the ids that GitHub gives its headings
  * @param code its spans of code, and the lines of its blocks that a shell would run
  */
-record Page(Path file, List<String> links, List<String> anchors, List<String> code) {
+record Page(Path file, String text, List<String> links, List<String> anchors, List<String> code) {
 
     private static final Parser PARSER =
             Parser.builder().extensions(List.of(TablesExtension.create())).build();
 
+    private static final Pattern CHECKED = Pattern.compile("(?s)<!-- checked by \\w+ -->(.*?)<!-- end -->");
+    private static final Pattern MARKER = Pattern.compile("<!-- checked by (.*?) -->");
+
     static Page read(Path file) {
-        var page = new Page(file, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         try {
-            page.add(PARSER.parse(Files.readString(file)), IdGenerator.builder().build());
+            var page = new Page(file, Files.readString(file), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            page.add(PARSER.parse(page.text), IdGenerator.builder().build());
+            return page;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return page;
     }
 
     private void add(Node node, IdGenerator ids) {
@@ -74,6 +79,20 @@ record Page(Path file, List<String> links, List<String> anchors, List<String> co
                         .map(line -> line.substring(line.indexOf(": ") + 2));
             default -> Stream.empty();
         };
+    }
+
+    /** The number of words with a letter or a digit, including code, but without the tables that a test checks. */
+    long words() {
+        String counted = CHECKED.matcher(text)
+                .replaceAll(part -> Matcher.quoteReplacement(part.group(1).replaceAll("(?m)^\\|.*", "")));
+        return Stream.of(counted.split("\\s+", -1))
+                .filter(word -> word.codePoints().anyMatch(Character::isLetterOrDigit))
+                .count();
+    }
+
+    /** The tests that, according to this page, check its tables. */
+    Stream<String> checkingTests() {
+        return text.lines().map(MARKER::matcher).filter(Matcher::matches).map(marker -> marker.group(1));
     }
 
     /** The file that a link on this page leads to. */
