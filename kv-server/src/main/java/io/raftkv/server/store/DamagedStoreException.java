@@ -10,7 +10,7 @@ public final class DamagedStoreException extends StorageException {
     private static final long serialVersionUID = 1;
 
     private static final String ADVICE =
-            "; stop this server and rebuild the member from its peers, see 'A damaged member' in kv-server/docs/recovery.md";
+            "; stop this server and rebuild the member from its peers, see 'A damaged member' in kv-server/docs/replace-member.md";
 
     /**
      * Damage that was found in the store.
