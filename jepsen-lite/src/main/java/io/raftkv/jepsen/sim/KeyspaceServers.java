@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests name their keyspace in a header, never by port or host name. Forwarding takes no time. Each replica has its
  * own store in memory. Only the first keyspace is checked for prompt answers and for durability, and only its messages
  * appear in reports.
+ *
+ * <p>The controller replaces the replicas of a silent machine after at most 10 s, so ordinary faults cause moves too.
+ * Only one machine is lost at a time. Unless its disk is corrupted, the loss waits until every keyspace has a majority
+ * without it.
  */
 final class KeyspaceServers implements Servers<Attempt> {
 

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys and values are bytes that need not be UTF-8; a history has one character for each byte. Leases never expire here,
  * because {@link LeaseWorkload} tests that.
+ *
+ * <p>Some requests go through the client library in the simulation, and as JSON to a real server of this project. etcd
+ * may answer questions about leases from a stale state, so a linearizable read precedes them there.
  */
 final class StoreWorkload implements Workload {
     /** Many, because whoever wants to compact less far, such as a nemesis, is refused. */
