@@ -75,7 +75,9 @@ class TutorialsIT {
             int status = run(command, output);
             String printed = Files.readString(output);
             if (!step.group(2).isEmpty()) {
-                assertThat(printed).as(command).containsSubsequence(step.group(2).split("\\.\\.\\.|\n", -1));
+                assertThat(printed)
+                        .as(command)
+                        .containsSubsequence(step.group(2).split("\\.\\.\\.|\n", -1));
             }
             if (command.startsWith(LAUNCHER)) {
                 statuses.add(status);

@@ -106,7 +106,8 @@ abstract class ExampleProject {
     /** The arguments of each command at a prompt on the page, in order. All must call this example's script. */
     Queue<String[]> commandsOnPage() throws IOException {
         var commands = new ArrayDeque<String[]>();
-        for (String line : manual().lines().filter(each -> each.startsWith("$ ")).toList()) {
+        for (String line :
+                manual().lines().filter(each -> each.startsWith("$ ")).toList()) {
             String[] words = line.replaceFirst(" +#.*", "").split(" +", -1);
             assertThat(words[1]).isEqualTo("raft-core/" + example.getFileName() + "/run");
             commands.add(Arrays.copyOfRange(words, 2, words.length));

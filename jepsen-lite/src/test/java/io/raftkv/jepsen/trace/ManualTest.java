@@ -61,7 +61,8 @@ class ManualTest {
     void recorderForPythonWritesARecording() throws IOException, InterruptedException {
         Files.writeString(
                 directory.resolve("raft.py"),
-                Files.readString(MANUAL.resolve("recorders/recorder.py")) + """
+                Files.readString(MANUAL.resolve("recorders/recorder.py"))
+                        + """
                 from types import SimpleNamespace as Object
 
                 def server(name, role):

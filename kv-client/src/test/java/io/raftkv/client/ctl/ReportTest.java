@@ -20,7 +20,9 @@ class ReportTest {
     void notesAreNotProblems() {
         assertThat(print(Report.Output.TEXT, NOTE)).isZero();
 
-        assertThat(out.toString(UTF_8)).isEqualTo("OK: found nothing wrong with it\nNOTE: busy\n  Runbook: kv-server/docs/limits.md#overload\n");
+        assertThat(out.toString(UTF_8))
+                .isEqualTo(
+                        "OK: found nothing wrong with it\nNOTE: busy\n  Runbook: kv-server/docs/limits.md#overload\n");
     }
 
     @Test

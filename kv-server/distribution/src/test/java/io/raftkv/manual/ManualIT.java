@@ -60,7 +60,8 @@ class ManualIT {
         var wanted = Pattern.compile("(?!.*/target/)" + regex).asMatchPredicate();
         for (String module : MODULES) {
             try (var files = Files.walk(root.resolve(module))) {
-                files.filter(file -> wanted.test(root.relativize(file).toString().replace('\\', '/')))
+                files.filter(file ->
+                                wanted.test(root.relativize(file).toString().replace('\\', '/')))
                         .filter(Files::isRegularFile)
                         .forEach(found::add);
             }

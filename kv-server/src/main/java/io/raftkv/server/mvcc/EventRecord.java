@@ -6,9 +6,7 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -177,10 +177,9 @@ public record OfflineRecovery(
         var nonces = members.getLast().nonces();
         for (int earlier = 0; earlier < members.size() - 1; earlier++) {
             if (Introductions.conflict(nonces, members.get(earlier).nonces())) {
-                throw new BackupException(
-                        survivors.get(earlier) + " and " + directory
-                                + " come from two bootstraps of cluster " + owner.hexClusterId()
-                                + "; name only those with the original data, see kv-server/docs/split-brain.md");
+                throw new BackupException(survivors.get(earlier) + " and " + directory
+                        + " come from two bootstraps of cluster " + owner.hexClusterId()
+                        + "; name only those with the original data, see kv-server/docs/split-brain.md");
             }
         }
     }

@@ -20,7 +20,8 @@ class MetricsPageTest {
     void tablesListEachMeterOnceAndNoOther() throws IOException {
         var inCode = new TreeSet<String>();
         try (var files = Files.walk(Path.of("src/main/java"))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 inCode.addAll(metersIn(Files.readString(file)));
             }
         }

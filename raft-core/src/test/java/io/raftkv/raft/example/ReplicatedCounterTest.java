@@ -88,11 +88,20 @@ class ReplicatedCounterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ReplicatedCounter, node.md, (?ms)^    /\\*\\* One server.*?^    }", "TwoCounters, multi-group.md, (?s)/\\*\\* .*}"})
+    @CsvSource({
+        "ReplicatedCounter, node.md, (?ms)^    /\\*\\* One server.*?^    }",
+        "TwoCounters, multi-group.md, (?s)/\\*\\* .*}"
+    })
     void manualShowsTheExampleAsItIs(String example, String page, String excerpt) throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/" + example + ".java"));
         assertThat(source.substring(source.indexOf("/** ")).lines()).hasSizeLessThanOrEqualTo(MAX_LINES);
-        String shown = Pattern.compile(excerpt).matcher(source).results().findFirst().orElseThrow().group().stripIndent();
+        String shown = Pattern.compile(excerpt)
+                .matcher(source)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group()
+                .stripIndent();
         assertThat(Path.of("docs", page)).content().contains(shown);
     }
 }

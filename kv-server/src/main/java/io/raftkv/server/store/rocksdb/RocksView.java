@@ -3,12 +3,8 @@ package io.raftkv.server.store.rocksdb;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /** A view based on a RocksDB snapshot, which includes all column families. */

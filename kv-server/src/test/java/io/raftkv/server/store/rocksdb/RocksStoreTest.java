@@ -3,7 +3,6 @@ package io.raftkv.server.store.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.rocksdb.RocksDBException;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.mvcc.OrderedStoreContract;
 import io.raftkv.server.store.OrderedStore;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 /** The store on RocksDB. */
 class RocksStoreTest extends OrderedStoreContract {
@@ -65,7 +65,8 @@ class RocksStoreTest extends OrderedStoreContract {
         var database = RocksDatabase.open(temporary.resolve("levels"));
         try {
             long withValues = levelOfKeysAfterWriting(database, Space.KEYS, 10_000);
-            assertThat(levelOfKeysAfterWriting(database, Space.REVISIONS, 100_000)).isLessThan(withValues);
+            assertThat(levelOfKeysAfterWriting(database, Space.REVISIONS, 100_000))
+                    .isLessThan(withValues);
             assertThat(levelOfKeysAfterWriting(database, Space.KEYS, 1_000_000)).isEqualTo(withValues);
         } finally {
             database.release();

@@ -279,7 +279,8 @@ final class Browser implements AutoCloseable {
         commands.flush();
         while (true) {
             JsonObject answer = receive();
-            if (answer.has("method") && isFailure(answer.get("method").getAsString(), answer.getAsJsonObject("params"))) {
+            if (answer.has("method")
+                    && isFailure(answer.get("method").getAsString(), answer.getAsJsonObject("params"))) {
                 uncaught.add(answer.get("params"));
             } else if (answer.has("id") && answer.get("id").getAsInt() == id) {
                 if (answer.has("error")) {
