@@ -105,12 +105,11 @@ public final class Events implements OnDiskState<ByteBuffer>, Queryable<ByteBuff
     }
 
     public static void main(String[] args) {
-        long number = args.length > 1 ? Long.parseLong(args[1]) : 0;
         switch (args[0]) {
-            case "init" -> server(number).init(new Events()); // once, for one server
-            case "start" -> server(number).start(new Events());
+            case "init" -> server(Long.parseLong(args[1])).init(new Events()); // once, for one server
+            case "start" -> server(Long.parseLong(args[1])).start(new Events());
             case "status" -> status();
-            default -> append(number);
+            default -> append(Long.parseLong(args[1]));
         }
     }
 }

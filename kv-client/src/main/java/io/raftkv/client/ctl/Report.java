@@ -19,7 +19,7 @@ public record Report(String subject, List<Finding> findings) {
 
     /** The formats of a report. */
     public enum Output {
-        /** One line for each finding, one for its remedy, and one for its runbook. */
+        /** One line for each finding, one for its remedy, and one for its runbook unless nothing is to be done. */
         TEXT,
         /** One object, with the fields {@code healthy} and {@code findings}. */
         JSON
@@ -48,7 +48,9 @@ public record Report(String subject, List<Finding> findings) {
             if (!finding.remedy().isEmpty()) {
                 text.append("  What to do: " + Escapes.of(finding.remedy()) + "\n");
             }
-            text.append("  Runbook: " + finding.problem().runbook() + "\n");
+            if (finding.problem().severity() != Problem.Severity.NOTE || !finding.remedy().isEmpty()) {
+                text.append("  Runbook: " + finding.problem().runbook() + "\n");
+            }
         }
         return text.toString();
     }

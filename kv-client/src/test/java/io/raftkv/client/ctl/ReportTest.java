@@ -22,7 +22,7 @@ class ReportTest {
 
         assertThat(out.toString(UTF_8))
                 .isEqualTo(
-                        "OK: found nothing wrong with it\nNOTE: busy\n  Runbook: kv-server/docs/limits.md#overload\n");
+                        "OK: found nothing wrong with it\nNOTE: busy\n");
     }
 
     @Test
@@ -32,7 +32,7 @@ class ReportTest {
         assertThat(out.toString(UTF_8))
                 .isEqualTo("WARNING: \"ä\"\\x0a\\x1b is down\n  What to do: start it\n"
                         + "  Runbook: kv-server/docs/troubleshooting.md#a-server-that-does-not-answer\n"
-                        + "NOTE: busy\n  Runbook: kv-server/docs/limits.md#overload\n");
+                        + "NOTE: busy\n");
     }
 
     @Test

@@ -53,7 +53,7 @@ final class RocksDatabase {
     private boolean spaceIsScarce;
 
     /** Whether {@link Space#KEYS} is a small part of the files, according to the last check. */
-    private boolean keysAreSmall;
+    private boolean keysAreASmallShare;
 
     private final ReentrantLock merges = new ReentrantLock();
 
@@ -193,10 +193,10 @@ final class RocksDatabase {
         boolean isScarce = limit().follow(directory);
         try {
             if (isScarce != spaceIsScarce) {
-                spaceIsScarce = isScarce;
                 for (ColumnFamilyHandle family : families.values()) {
                     db.setOptions(family, RocksTuning.forSpace(isScarce));
                 }
+                spaceIsScarce = isScarce;
             }
             if (!isScarce) { // new options are written to a file, and may start merges
                 followShareOfKeys();
@@ -208,11 +208,11 @@ final class RocksDatabase {
 
     private void followShareOfKeys() throws RocksDBException {
         String size = "rocksdb.live-sst-files-size";
-        double maxShare = keysAreSmall ? 0.4 : 0.3; // so that a share near the limit does not switch back and forth
+        double maxShare = keysAreASmallShare ? 0.4 : 0.3; // so that a share near the limit does not switch back and forth
         boolean areSmall = db.getLongProperty(family(Space.KEYS), size) < maxShare * sum(size);
-        if (areSmall != keysAreSmall) {
-            keysAreSmall = areSmall;
+        if (areSmall != keysAreASmallShare) {
             db.setOptions(family(Space.KEYS), RocksTuning.forKeys(areSmall));
+            keysAreASmallShare = areSmall;
         }
     }
 

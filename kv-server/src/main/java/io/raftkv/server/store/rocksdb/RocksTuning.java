@@ -140,9 +140,9 @@ final class RocksTuning implements AutoCloseable {
      * The size of the level into which flushed keys are merged. Each merge rewrites that whole level, so it should be small if
      * the keys are only a few MiB of each flush. But if their values are with them, more levels only cause more merges.
      */
-    static MutableColumnFamilyOptions forKeys(boolean keysAreSmall) {
+    static MutableColumnFamilyOptions forKeys(boolean keysAreASmallShare) {
         return MutableColumnFamilyOptions.builder()
-                .setMaxBytesForLevelBase(keysAreSmall ? SMALL_BASE_LEVEL_BYTES : BASE_LEVEL_BYTES)
+                .setMaxBytesForLevelBase(keysAreASmallShare ? SMALL_BASE_LEVEL_BYTES : BASE_LEVEL_BYTES)
                 .build();
     }
 

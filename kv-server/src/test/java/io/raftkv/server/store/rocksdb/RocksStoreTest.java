@@ -1,5 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,6 +65,7 @@ class RocksStoreTest extends OrderedStoreContract {
     void keysAreMergedIntoASmallLevelOnlyWhileTheValuesAreElsewhere() throws RocksDBException {
         var database = RocksDatabase.open(temporary.resolve("levels"));
         try {
+            assumeTrue(database.hasSpaceToFlush(), "a nearly full disk keeps its settings");
             long withValues = levelOfKeysAfterWriting(database, Space.KEYS, 10_000);
             assertThat(levelOfKeysAfterWriting(database, Space.REVISIONS, 100_000))
                     .isLessThan(withValues);
