@@ -107,9 +107,14 @@ def build_javadoc(javadoc: str, java_version: int) -> Path:
     jars = ["jepsen-lite/target/classes", *Path("jepsen-lite/target/lib").glob("*.jar"), *TOOLS.glob("junit/*.jar")]
     command = [javadoc, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-quiet", "-Xdoclint:none", "-notimestamp"]
     command += ["-d", WORK / "api", "-cp", ":".join(map(str, jars)), "-overview", WORK / "overview.html"]
-    command += ["-windowtitle", "raft-kv", "-header", '<a href="{@docRoot}/../index.html">Manual</a>']
+    command += ["-windowtitle", "raft-kv", "-header", '<a style="color: white" href="{@docRoot}/../index.html">Manual</a>']
     command += ["--no-fonts"] if java_version >= 23 else []
     run(*command, *(file for file in files if file.suffix == ".java" and not is_internal(file)))
+    for page in (WORK / "api").rglob("*.html"):
+        # These anchors are at the top of the page, and javadoc omits them for some records.
+        page.write_text(re.sub(r'href="#type-param-\w+"', 'href="#class-description"', page.read_text()))
+    for style in (WORK / "api").rglob("stylesheet.css"):
+        style.write_text(re.sub(r"@import .*dejavu.*", "", style.read_text()))  # fonts that are not there
     shutil.rmtree(api, ignore_errors=True)
     return (WORK / "api").rename(api)
 

@@ -155,5 +155,5 @@ nav:
       - raft-core/docs/contributing.md
       - raft-core/testkit/README.md
       - raft-core/course/README.md
-      - jepsen-lite/course/README.md
+      - The sources of the lessons: jepsen-lite/course/README.md
       - Licences of this site: licences.html

@@ -99,6 +99,7 @@ final class Browser implements AutoCloseable {
     /** Opens a page, and waits until its scripts have run. */
     void open(String url) throws IOException {
         send("Page.navigate", Map.of("url", "about:blank"));
+        evaluate("location.href"); // waits for the blank page, so that the two navigations do not overlap
         send("Page.navigate", Map.of("url", url));
         while (!evaluate("String(document.readyState === 'complete')").equals("true")) {
             Thread.onSpinWait();
