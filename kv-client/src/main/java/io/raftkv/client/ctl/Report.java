@@ -48,7 +48,8 @@ public record Report(String subject, List<Finding> findings) {
             if (!finding.remedy().isEmpty()) {
                 text.append("  What to do: " + Escapes.of(finding.remedy()) + "\n");
             }
-            if (finding.problem().severity() != Problem.Severity.NOTE || !finding.remedy().isEmpty()) {
+            if (finding.problem().severity() != Problem.Severity.NOTE
+                    || !finding.remedy().isEmpty()) {
                 text.append("  Runbook: " + finding.problem().runbook() + "\n");
             }
         }

@@ -20,9 +20,7 @@ class ReportTest {
     void notesAreNotProblems() {
         assertThat(print(Report.Output.TEXT, NOTE)).isZero();
 
-        assertThat(out.toString(UTF_8))
-                .isEqualTo(
-                        "OK: found nothing wrong with it\nNOTE: busy\n");
+        assertThat(out.toString(UTF_8)).isEqualTo("OK: found nothing wrong with it\nNOTE: busy\n");
     }
 
     @Test

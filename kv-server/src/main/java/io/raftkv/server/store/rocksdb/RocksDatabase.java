@@ -208,7 +208,8 @@ final class RocksDatabase {
 
     private void followShareOfKeys() throws RocksDBException {
         String size = "rocksdb.live-sst-files-size";
-        double maxShare = keysAreASmallShare ? 0.4 : 0.3; // so that a share near the limit does not switch back and forth
+        double maxShare =
+                keysAreASmallShare ? 0.4 : 0.3; // so that a share near the limit does not switch back and forth
         boolean areSmall = db.getLongProperty(family(Space.KEYS), size) < maxShare * sum(size);
         if (areSmall != keysAreASmallShare) {
             db.setOptions(family(Space.KEYS), RocksTuning.forKeys(areSmall));

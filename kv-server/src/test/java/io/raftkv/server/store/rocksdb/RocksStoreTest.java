@@ -1,8 +1,8 @@
 package io.raftkv.server.store.rocksdb;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.mvcc.OrderedStoreContract;

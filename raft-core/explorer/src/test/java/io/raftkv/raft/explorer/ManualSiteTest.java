@@ -40,7 +40,8 @@ class ManualSiteTest {
     static void start(@TempDir Path profile) throws IOException {
         site = Path.of(System.getProperty("raftkv.manual.page")).getParent();
         try (var files = Files.walk(site)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".html")).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".html")).toList()) {
                 pages.put(file, Files.readString(file));
             }
         }
@@ -58,7 +59,9 @@ class ManualSiteTest {
         var dead = new ArrayList<String>();
         pages.forEach((page, html) -> LINK.matcher(html).results().forEach(link -> {
             var uri = URI.create(link.group(1));
-            Path file = uri.getPath().isEmpty() ? page : page.resolveSibling(uri.getPath()).normalize();
+            Path file = uri.getPath().isEmpty()
+                    ? page
+                    : page.resolveSibling(uri.getPath()).normalize();
             String id = uri.getFragment() == null ? "" : uri.getFragment().replace("<init>", "&lt;init&gt;");
             if (!Files.isRegularFile(file) || !(id.isEmpty() || pages.get(file).contains("id=\"" + id + '"'))) {
                 dead.add(site.relativize(page) + ": " + uri);
@@ -79,7 +82,8 @@ class ManualSiteTest {
             browser.await("document.querySelectorAll('div.mermaid').length === " + diagrams);
             for (int width : WIDTHS) {
                 browser.resize(width, 800);
-                if (browser.evaluate("document.documentElement.scrollWidth > document.documentElement.clientWidth").equals("true")) {
+                if (browser.evaluate("document.documentElement.scrollWidth > document.documentElement.clientWidth")
+                        .equals("true")) {
                     tooWide.add(url + " at " + width);
                 }
                 if (url.matches("(api/)?index.html|.*/(architecture|recovery).html")) {
@@ -128,7 +132,8 @@ class ManualSiteTest {
     }
 
     private static List<String> links(String root, String selector) throws IOException {
-        return browser.evaluate("[...%s.querySelectorAll(\"%s\")].map(a => a.href).join('\\n')".formatted(root, selector))
+        return browser.evaluate(
+                        "[...%s.querySelectorAll(\"%s\")].map(a => a.href).join('\\n')".formatted(root, selector))
                 .lines()
                 .map(url -> site.toUri().relativize(URI.create(url)).toString())
                 .toList();
