@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Chromium without a window, used as a person would: each press of a button or a key lasts 100 ms. Every method fails once
@@ -94,6 +96,20 @@ final class Browser implements AutoCloseable {
                 details.getAsJsonObject("request").get("url").getAsString().startsWith("http");
             default -> false;
         };
+    }
+
+    /** Opens a page whose script leads to another one, and returns the URL of that. */
+    String followRedirect(String url) throws IOException {
+        open("about:blank");
+        send("Page.navigate", Map.of("url", url));
+        while (true) {
+            // Asks the browser, because a script fails if its page is left meanwhile.
+            var target = send("Target.getTargetInfo", Map.of()).getAsJsonObject("targetInfo");
+            String current = target.get("url").getAsString();
+            if (!Set.of("", "about:blank", url).contains(current)) {
+                return current;
+            }
+        }
     }
 
     /** Opens a page, and waits until its scripts have run. */
@@ -296,6 +312,13 @@ final class Browser implements AutoCloseable {
     }
 
     private JsonObject receive() throws IOException {
+        // A blocking read would ignore the interrupt with which a timeout ends a test.
+        while (answers.available() == 0 && process.isAlive()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException("the browser has not answered");
+            }
+            LockSupport.parkNanos(500_000);
+        }
         var text = new ByteArrayOutputStream();
         for (int next = answers.read(); next != 0; next = answers.read()) {
             if (next < 0) {

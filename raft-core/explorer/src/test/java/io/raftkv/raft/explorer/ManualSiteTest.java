@@ -127,8 +127,7 @@ class ManualSiteTest {
     @ParameterizedTest
     @ValueSource(strings = {"#5", "#5.t2.d1@1"})
     void linkToARunAtTheRootOpensTheExplorer(String run) throws IOException {
-        browser.open(site.toUri() + "index.html" + run);
-        assertThat(browser.evaluate("location.href")).endsWith("explorer.html" + run);
+        assertThat(browser.followRedirect(site.toUri() + "index.html" + run)).endsWith("explorer.html" + run);
     }
 
     private static List<String> links(String root, String selector) throws IOException {
