@@ -42,6 +42,28 @@ public abstract class OrderedStoreContract {
     }
 
     @Test
+    void scanSeesOnlyItsOwnStoreAtTheTimeOfItsView() {
+        try (var scanned = create()) {
+            try (var transaction = scanned.begin()) {
+                transaction.put(Space.KEYS, bytes("a"), bytes("1"));
+                transaction.commit();
+            }
+            scanned.flush();
+            try (var view = scanned.view()) {
+                try (var transaction = scanned.begin()) {
+                    transaction.put(Space.KEYS, bytes("b"), bytes("1"));
+                    transaction.commit();
+                }
+                try (var scan = view.scan(Space.KEYS)) {
+                    assertThat(scan.seek(new byte[0])).isTrue();
+                    assertThat(scan.key()).isEqualTo(bytes("a"));
+                    assertThat(scan.next()).isFalse();
+                }
+            }
+        }
+    }
+
+    @Test
     void transactionReadsItsOwnWritesOverWhatIsCommitted() {
         write("b", "1");
         write("d", "1");
