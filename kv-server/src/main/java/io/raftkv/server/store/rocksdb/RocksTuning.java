@@ -30,7 +30,7 @@ import org.rocksdb.WriteBufferManager;
  * buffers, universal compaction and no compression gain nothing either.
  */
 final class RocksTuning implements AutoCloseable {
-    /** Small, because the page cache has the same blocks, and uses only memory that is free. A larger one is no faster. */
+    /** Small, because the page cache has the same blocks, and uses only memory that is free. A larger one gains little. */
     private static final long CACHE_BYTES = 64L << 20;
 
     /** This part of the cache is for indexes and for blocks that were used twice, so that a backup does not displace them. */
