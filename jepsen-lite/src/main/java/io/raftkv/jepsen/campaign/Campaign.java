@@ -291,7 +291,7 @@ public final class Campaign {
             report.out().printf(Locale.ROOT, "found after %.1f s%n", seconds);
         }
         report.conclude(run);
-        if (options.shrinks()) {
+        if (options.shrinks() && !run.isSequence()) { // a sequence ends at the step that fails
             String smallest = Shrinking.of(run, found.worlds(), report);
             report.out().println(smallest);
             ci.addNote(smallest);

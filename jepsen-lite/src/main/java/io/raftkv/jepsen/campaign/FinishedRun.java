@@ -42,6 +42,10 @@ record FinishedRun(World world, TestResult result, double seconds) {
         return !(world instanceof ReplayableWorld);
     }
 
+    boolean isSequence() {
+        return !result.spec().sequence().isEmpty();
+    }
+
     boolean isSimulated() {
         return world.name().equals(SavedRun.SIMULATION);
     }

@@ -25,6 +25,10 @@ public record Outcome(TestResult result) {
 
     /** One line with the result and the real time that the run took. */
     public void printSummary(PrintWriter out, double seconds) {
+        if (!result.spec().sequence().isEmpty()) {
+            out.printf("seed %d: %s; %s, %d steps, %.1f s%n", result.spec().seed(), word(), result.spec().workload(), result.history().operations().size(), seconds);
+            return;
+        }
         out.printf(
                 "seed %d: %s; %d ok, %d fail, %d info, %d steps of faults, %.1f s%s%n",
                 result.spec().seed(),
@@ -41,10 +45,10 @@ public record Outcome(TestResult result) {
     public void explain(PrintWriter out) {
         printFindings(out);
         var program = result.spec().program();
-        if (program == null) {
-            printAllFaults(out);
-        } else {
+        if (program != null) {
             printLastFaults(out, program);
+        } else if (result.spec().sequence().isEmpty()) { // the finding of a sequence lists its faults
+            printAllFaults(out);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.sequence.worker.SequenceKind;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.node.NodeWorkloads;
@@ -33,6 +34,11 @@ final class ListCommand extends Subcommand {
         out().println("Checks of this project's server that only some runs have (select them with --checks):");
         for (SelfTest test : SelfTest.values()) {
             print(test.toString(), test.description());
+        }
+        out().println();
+        out().println("Sequences against this project's real servers (select them with --sequence):");
+        for (SequenceKind kind : SequenceKind.values()) {
+            print(kind.toString(), kind.description());
         }
         out().println();
         out().println("Workloads for programs (--node):");

@@ -1,5 +1,8 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.sequence.worker.SequenceKind;
+import java.util.Collections;
+import io.raftkv.jepsen.sequence.worker.Worker;
 import io.raftkv.jepsen.campaign.Campaign;
 import io.raftkv.jepsen.campaign.Coverage;
 import io.raftkv.jepsen.campaign.RunReport;
@@ -85,6 +88,9 @@ final class RunCommand extends Subcommand {
     private static final List<String> NOT_FOR_SYSTEMS = List.of(
             "--world", "--conditions", "--node", "--target", "--command", "--endpoints", "--clocks", "--checks");
 
+    private static final List<String> FOR_SEQUENCES =
+            List.of("--sequence", "--seed", "--runs", "--within", "--report", "--require-plan", "--no-shrink");
+
     /** They only restrict a search. */
     private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis");
 
@@ -147,6 +153,13 @@ final class RunCommand extends Subcommand {
             description = "checks of this project's server that each run must have, whatever its seed; see list")
     private List<String> checks = List.of();
 
+    @Option(
+            names = "--sequence",
+            split = ",",
+            paramLabel = "KIND",
+            description = "run only sequences of these kinds: random steps against real servers in virtual time; see list")
+    private List<String> sequences = List.of();
+
     /** Where runs of etcd-like servers leave their output; null to discard it. */
     private @Nullable Path serverLogs;
 
@@ -195,6 +208,9 @@ final class RunCommand extends Subcommand {
             throw badUsage("--runs is " + runs + ", but must be at least 1: nothing would be tested");
         }
         flags.requireOneSourceOfFaults();
+        if (isGiven("--sequence")) {
+            return runSequences();
+        }
         if (system != null) {
             return test(system);
         }
@@ -222,6 +238,32 @@ final class RunCommand extends Subcommand {
                             flags.first(null, processFlags.howManyRun()),
                             world.equals(PROCESSES) ? processes(options) : SavedRuns::worldOf);
         }
+    }
+
+    private Conclusion runSequences() throws IOException, InterruptedException {
+        for (var option : command().getParseResult().matchedOptions()) {
+            if (Collections.disjoint(FOR_SEQUENCES, List.of(option.names()))) {
+                throw badUsage(option.longestName() + ": not with --sequence, which draws its own servers and faults");
+            }
+        }
+        if (sequences.isEmpty() || !command().getParseResult().matchedPositionals().isEmpty()) {
+            throw badUsage("--sequence takes kinds that are separated by commas; see list");
+        }
+        if (within != null && isGiven("--runs")) {
+            throw badUsage("--within and --runs both say when to stop; omit one of them");
+        }
+        var kinds = validated(() -> sequences.stream().map(SequenceKind::named).toList());
+        LongFunction<TestSpec> tests = seed -> SequenceKind.inTurn(kinds, flags.seed(), seed - flags.seed());
+        Campaign campaign = searchOf("raftkv", flags.seed(), within, Coverage.ofRandom(List.of()).workloads(workloadsOf(kinds)));
+        try (var worker = new Worker(List.of())) {
+            return within == null
+                    ? campaign.runEach(worker::open, seed -> Plan.of(tests.apply(seed)), Math.clamp((long) runs * kinds.size(), 1, Integer.MAX_VALUE))
+                    : campaign.search(worker::open, tests, 1);
+        }
+    }
+
+    private static List<String> workloadsOf(List<SequenceKind> kinds) {
+        return kinds.stream().map(kind -> kind.test(1).workload()).toList();
     }
 
     /** Runs a test for successive seeds until one is not good. */

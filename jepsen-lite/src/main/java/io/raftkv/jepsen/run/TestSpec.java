@@ -48,6 +48,9 @@ public record TestSpec(
         @Nullable NodeProgram program,
         List<String> checks) {
 
+    /** The workload of a sequence is this and the name of its kind. */
+    private static final String SEQUENCE = "sequence ";
+
     private static final int MAX_NODES = 9;
     private static final int MAX_PROGRAMS = 100;
     private static final int MAX_CLIENTS = 1_000_000;
@@ -82,9 +85,9 @@ public record TestSpec(
      */
     public TestSpec {
         checks = List.copyOf(checks);
-        if (program == null) {
+        if (program == null && !workload.startsWith(SEQUENCE)) {
             Workloads.create(workload);
-        } else {
+        } else if (program != null) {
             require(clients <= MAX_CLIENTS_OF_PROGRAMS, "clients", clients, "at most " + MAX_CLIENTS_OF_PROGRAMS);
             require(rate <= MAX_RATE_OF_PROGRAMS, "rate", rate, "at most " + MAX_RATE_OF_PROGRAMS);
         }
@@ -142,6 +145,16 @@ public record TestSpec(
     /** Three servers and five clients with 100 operations a second, for 60 seconds. */
     public static TestSpec of(String workload, String nemesis, long seed) {
         return new TestSpec(workload, nemesis, 3, 5, 100, Duration.ofSeconds(60), seed);
+    }
+
+    /** A sequence, which draws its own servers, clients and faults. */
+    public static TestSpec ofSequence(String kind, long seed) {
+        return of(SEQUENCE + kind, "none", seed);
+    }
+
+    /** The kind of sequence; empty for any other test. */
+    public String sequence() {
+        return workload.startsWith(SEQUENCE) ? workload.substring(SEQUENCE.length()) : "";
     }
 
     /** The same test with another seed. */
@@ -268,7 +281,8 @@ public record TestSpec(
     }
 
     private String commandLine(String world, String faults) {
-        return tester() + " run " + arguments(servers(world), faults);
+        return tester() + " run "
+                + (sequence().isEmpty() ? arguments(servers(world), faults) : "--sequence " + sequence() + " --seed " + seed);
     }
 
     /** The arguments of {@code run} for this test, with these flags for the servers and for the faults. */

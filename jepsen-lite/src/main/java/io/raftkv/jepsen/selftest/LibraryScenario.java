@@ -1,11 +1,12 @@
 package io.raftkv.jepsen.selftest;
 
-import static io.raftkv.jepsen.selftest.ScenarioFailure.await;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.require;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.requireEqual;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.requireRefusal;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.until;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.await;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.requireRefusal;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 
+import io.raftkv.jepsen.sequence.ScenarioFailure;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Compare;
 import io.raftkv.client.Delete;

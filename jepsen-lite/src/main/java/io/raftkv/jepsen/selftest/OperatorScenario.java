@@ -1,11 +1,12 @@
 package io.raftkv.jepsen.selftest;
 
-import static io.raftkv.jepsen.selftest.ScenarioFailure.await;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.require;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.requireEqual;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.requireRefusal;
-import static io.raftkv.jepsen.selftest.ScenarioFailure.until;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.await;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.requireRefusal;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 
+import io.raftkv.jepsen.sequence.ScenarioFailure;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Auth;
 import io.raftkv.client.Credentials;
@@ -270,10 +271,9 @@ final class OperatorScenario {
                     root.get(all.atRevision(old)).pairs());
             requireRefusal("a compacted revision after a restore", () -> copy.get(all.atRevision(2)));
             var known = copy.leases().timeToLive(lease);
-            requireEqual(
-                    "a lease after a restore",
-                    List.of(known.granted(), known.keys()),
-                    List.of(Duration.ofHours(1), List.of(Etcd.bytes("backup"))));
+            String ofLease = " of lease " + Long.toHexString(lease) + " at the server that was restored from a backup";
+            requireEqual("the TTL" + ofLease, known.granted(), Duration.ofHours(1));
+            requireEqual("the keys" + ofLease, known.keys(), List.of(Etcd.bytes("backup")));
             requireEqual(
                     "the next revision after a restore",
                     copy.put("backup", "3").header().revision(),

@@ -96,7 +96,7 @@ public final class Kvctl {
     }
 
     /** Runs the command. The exit code is 0 for success, 1 if the request failed, 2 for invalid usage. */
-    static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
+    public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
         return run(CommandWords.of(args), in, out, err);
     }
 

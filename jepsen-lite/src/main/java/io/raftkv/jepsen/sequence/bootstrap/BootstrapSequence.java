@@ -1,7 +1,12 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
-import io.raftkv.server.sequences.Histories.Creation;
-import io.raftkv.server.sequences.Machine.Mode;
+import static java.util.Objects.requireNonNull;
+import io.raftkv.jepsen.sequence.VirtualTime;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
+import org.jspecify.annotations.Nullable;
+import io.raftkv.jepsen.sequence.bootstrap.Histories.Creation;
+import io.raftkv.jepsen.sequence.bootstrap.Machine.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,72 +19,87 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Draws the steps of an operator who follows the manual only in part, and leaves flags and calls in place. */
-final class Operator {
+public final class BootstrapSequence {
     private static final int STEPS = 7;
     private static final Pattern HOW_TO_INSIST =
             Pattern.compile("(?:--abandon-cluster=|abandonCluster\\(0x)(\\p{XDigit}+)");
+
+    private record Action(String name, Consumer<Machine> step) {}
 
     private record Backup(Path file, Set<Integer> writes, long clusterId) {}
 
     private final Site site;
     private final Deployment deployment;
     private final boolean isLibrary;
-    private final boolean usesOnlyReleased;
-    private final SplittableRandom random;
+    private final SequenceRun run;
     private final List<Machine> three;
-    private Backup backup;
+    private @Nullable Backup backup;
     private long lastServerId = 10;
 
     /** How this operator adds servers. */
-    private Mode joining;
+    private Mode joining = Mode.JOIN;
 
-    Operator(Site site, Deployment deployment, boolean usesOnlyReleased, long seed) {
-        this.site = site;
+    private BootstrapSequence(SequenceRun run, Deployment deployment) {
+        this.run = run;
+        this.site = run.closeAtEnd(new Site(run, deployment));
         this.deployment = deployment;
         this.isLibrary = deployment instanceof LibraryDeployment;
-        this.usesOnlyReleased = usesOnlyReleased;
-        this.random = new SplittableRandom(seed);
         this.three = site.machines.subList(0, 3);
     }
 
-    void run() {
-        install();
-        List<Consumer<Machine>> steps = List.of(
-                machine -> site.stop(List.of(machine)),
-                machine -> site.stop(othersThan(List.of(machine))),
-                this::restart,
-                machine -> site.start(three),
-                this::loseDisk,
-                this::loseDisk,
-                machine -> backUp(),
-                this::restore,
-                this::recover,
-                isLibrary ? this::recover : this::force,
-                isLibrary ? this::add : this::rebuild,
-                this::add,
-                this::remove,
-                this::init,
-                this::removeFlags);
-        Machine machine = three.getFirst();
-        for (int step = 0; step < STEPS && site.violations.isEmpty(); step++) {
+    /** Runs a sequence with {@code kv-server} and {@code kvutl}. */
+    public static void ofServers(SequenceRun run) throws Exception {
+        new BootstrapSequence(run, new ServerDeployment()).run();
+    }
+
+    /** Runs a sequence with a service that embeds the library. */
+    public static void ofLibrary(SequenceRun run) throws Exception {
+        new BootstrapSequence(run, new LibraryDeployment()).run();
+    }
+
+    private void run() throws Exception {
+        run.step("install", this::install);
+        var loseDisk = new Action("lose a disk", this::loseDisk);
+        var recover = new Action("recover", this::recover);
+        var add = new Action("add", this::add);
+        var actions = List.of(
+                new Action("stop one", machine -> site.stop(List.of(machine))),
+                new Action("stop the others", machine -> site.stop(othersThan(List.of(machine)))),
+                new Action("restart", this::restart),
+                new Action("start all", machine -> site.start(three)),
+                loseDisk,
+                loseDisk,
+                new Action("back up", machine -> backUp()),
+                new Action("restore", this::restore),
+                recover,
+                isLibrary ? recover : new Action("force", this::force),
+                isLibrary ? add : new Action("rebuild", this::rebuild),
+                add,
+                new Action("remove", this::remove),
+                new Action("init", this::init),
+                new Action("remove flags", this::removeFlags));
+        Machine previous = three.getFirst();
+        for (int step = 0; step < STEPS; step++) {
             // Trouble tends to stay with one machine.
-            machine = chance(50) ? machine : pick(chance(80) ? three : site.machines);
-            pick(steps).accept(machine);
-            VirtualTime.sleep(Duration.ofMillis(random.nextInt(2500)));
+            Machine machine = run.chance(50) ? previous : run.pick(run.chance(80) ? three : site.machines);
+            Action action = run.pick(actions);
+            run.step(action.name(), () -> action.step().accept(machine));
+            VirtualTime.sleep(Duration.ofMillis(run.random().nextInt(2500)));
+            previous = machine;
         }
-        site.start(three);
+        run.step("start all", () -> site.start(three));
         VirtualTime.sleep(Duration.ofSeconds(6));
-        site.checkWatch(pick(three));
+        run.step("resume a watch", () -> site.checkWatch(run.pick(three)));
     }
 
     private void install() {
         var modes = new ArrayList<>(List.of(Mode.BOOTSTRAP, Mode.BOOTSTRAP));
         modes.addAll(isLibrary ? List.of() : List.of(Mode.AUTO));
-        modes.addAll(usesOnlyReleased ? List.of() : List.of(Mode.JOIN, Mode.JOIN));
-        Mode mode = pick(modes);
+        modes.addAll(List.of(Mode.JOIN, Mode.JOIN));
+        Mode mode = run.pick(modes);
         joining = isLibrary ? Mode.JOIN : mode == Mode.BOOTSTRAP ? Mode.EXISTING : mode;
         Machine first = three.getFirst();
-        var initial = chance(35) ? List.of(first) : three;
+        var initial = run.chance(35) ? List.of(first) : three;
         for (Machine machine : site.machines) {
             machine.mode = initial.contains(machine) ? mode : joining;
             machine.listed = initial.contains(machine) ? initial : site.machines;
@@ -104,7 +124,7 @@ final class Operator {
                 Duration.ofSeconds(40),
                 () -> some.stream()
                         .allMatch(each -> each.lastAck != null && !before.contains(Optional.of(each.lastAck))))) {
-            site.violate(step + " gives no working cluster");
+            throw ScenarioFailure.late("40 s after " + step + ", not all of " + some + " acknowledge writes");
         }
     }
 
@@ -116,7 +136,7 @@ final class Operator {
     /** May interrupt the start and repeat it, and may insist after a refusal. */
     private void start(Machine machine) {
         var one = List.of(machine);
-        if (chance(20)) {
+        if (run.chance(20)) {
             interrupt(machine, () -> {
                 site.start(one);
                 site.stop(one);
@@ -129,20 +149,20 @@ final class Operator {
     }
 
     private boolean interrupt(Machine machine, Runnable step) {
-        int changes = random.nextInt(1, isLibrary ? 25 : pick(List.of(10, 60, 250)));
+        int changes = run.random().nextInt(1, isLibrary ? 25 : run.pick(List.of(10, 60, 250)));
         boolean wasInterrupted = VirtualTime.interruptAfter(changes, machine.directory, step);
         if (wasInterrupted) {
-            site.trace.add("interrupted: " + machine + " after " + changes + " changes");
+            run.note("interrupted: " + machine + " after " + changes + " changes");
         }
         return wasInterrupted;
     }
 
     private boolean insists(Machine machine) {
         var advice = HOW_TO_INSIST.matcher(machine.lastRefusal);
-        if (!chance(30) || !advice.find()) {
+        if (!run.chance(30) || !advice.find()) {
             return false;
         }
-        site.trace.add("insist: " + machine);
+        run.note("insist: " + machine);
         machine.abandoned.add(Long.parseUnsignedLong(advice.group(1), 16));
         for (Creation creation : machine.creations) {
             creation.reachable.clear();
@@ -164,24 +184,18 @@ final class Operator {
     }
 
     private void backUp() {
-        if (isLibrary && usesOnlyReleased) {
-            return;
-        }
         serving(site.machines)
                 .ifPresent(machine -> site.attempt(machine, () -> {
-                    var ack = machine.lastAck;
-                    var saved = new Backup(site.newPath("backup"), ack.writes(), ack.clusterId());
-                    machine.server.backup(saved.file());
-                    site.trace.add("backup: " + machine);
+                    var ack = requireNonNull(machine.lastAck);
+                    var saved = new Backup(run.newPath("backup"), ack.writes(), ack.clusterId());
+                    machine.running().backup(saved.file());
+                    run.note("backup: " + machine);
                     backup = saved;
                 }));
     }
 
     private void init(Machine machine) {
-        if (usesOnlyReleased) {
-            return;
-        }
-        site.trace.add("init: " + machine);
+        run.note("init: " + machine);
         var creation = new Creation("init", Set.of(), 0);
         if (machine.isBlank) {
             machine.creations.add(creation);
@@ -191,13 +205,14 @@ final class Operator {
     }
 
     private void restore(Machine machine) {
+        Backup backup = this.backup;
         if (backup == null) {
             return;
         }
-        var members = !isLibrary && chance(50) ? three : List.of(machine);
+        var members = !isLibrary && run.chance(50) ? three : List.of(machine);
         boolean isAlone = mayStopOthers(members);
         members.forEach(site::wipe);
-        Instant time = chance(70) ? Instant.now() : null;
+        Instant time = run.chance(70) ? Instant.now() : null;
         var creation = new Creation("restore", backup.writes(), time == null ? 0 : site.histories.highestRevision());
         boolean isComplete = true;
         for (Machine member : members) {
@@ -225,7 +240,7 @@ final class Operator {
         // After an unfinished force or rebuild, the directory may be refused.
         boolean isSound = ack != null && machine.creations.isEmpty();
         Path former = site.wipe(machine);
-        if (ack != null && (machine.survivors.isEmpty() || chance(60))) {
+        if (ack != null && (machine.survivors.isEmpty() || run.chance(60))) {
             machine.survivors = List.of(former);
             machine.writesOfSurvivors = ack.writes();
             machine.clusterId = ack.clusterId() + 1;
@@ -233,7 +248,7 @@ final class Operator {
             isSound = false; // the same command as last time
         }
         boolean isComplete = true;
-        if (isLibrary && (usesOnlyReleased || chance(50))) {
+        if (isLibrary && run.chance(50)) {
             machine.mode = Mode.RECOVER;
             site.start(List.of(machine));
         } else {
@@ -250,14 +265,14 @@ final class Operator {
     }
 
     /** Runs a command that writes a directory. Returns false if it was interrupted. */
-    private boolean create(Machine machine, Creation creation, Site.Attempt command) {
-        site.trace.add(creation.kind + ": " + machine);
+    private boolean create(Machine machine, Creation creation, SequenceRun.Step command) {
+        run.note(creation.kind + ": " + machine);
         machine.creations.add(creation);
         if (isLibrary) {
             site.noteFirstAttempt(machine, creation); // the server does that at its first start
         }
         boolean wasInterrupted = false;
-        if (chance(15)) {
+        if (run.chance(15)) {
             wasInterrupted = interrupt(machine, () -> site.attempt(machine, command));
         } else if (!site.attempt(machine, command) && insists(machine)) {
             site.attempt(machine, command);
@@ -269,7 +284,7 @@ final class Operator {
 
     private void force(Machine machine) {
         site.stop(List.of(machine));
-        VirtualTime.sleep(Duration.ofSeconds(random.nextInt(3)));
+        VirtualTime.sleep(Duration.ofSeconds(run.random().nextInt(3)));
         boolean isAlone = mayStopOthers(List.of(machine));
         if (machine.lastAck == null) {
             return;
@@ -286,16 +301,16 @@ final class Operator {
 
     /** Returns whether it has stopped all of them. */
     private boolean mayStopOthers(List<Machine> members) {
-        boolean stopsAll = chance(60);
+        boolean stopsAll = run.chance(60);
         site.stop(othersThan(members).stream()
-                .filter(each -> stopsAll || chance(50))
+                .filter(each -> stopsAll || run.chance(50))
                 .toList());
         return stopsAll;
     }
 
     /** Empty servers must be able to join a new cluster, whatever flags they still have. */
     private void mayGrow(List<Machine> members) {
-        if (members.size() == 1 && chance(40) && site.violations.isEmpty()) {
+        if (members.size() == 1 && run.chance(40)) {
             for (Machine other : othersThan(members).subList(0, 2)) {
                 addThrough(members.getFirst(), other);
                 requireService(List.of(other), "adding a member");
@@ -310,7 +325,7 @@ final class Operator {
                 .orElse(0L);
         if (id != 0) {
             site.stop(List.of(machine));
-            if (chance(50)) {
+            if (run.chance(50)) {
                 site.wipe(machine);
             }
             machine.rebuildOf = id;
@@ -326,20 +341,20 @@ final class Operator {
 
     private void addThrough(Machine member, Machine added) {
         site.wipe(added);
-        site.trace.add("add: " + added + " through " + member);
+        run.note("add: " + added + " through " + member);
         added.mode = joining;
         added.listed = site.machines;
         // After a recovery, operators use the former ids again.
         added.serverId = added.clusterId == member.clusterId ? ++lastServerId : added.number;
-        site.attempt(member, () -> member.server.add(added));
+        site.attempt(member, () -> member.running().add(added));
         site.start(List.of(added));
     }
 
     private void remove(Machine machine) {
         serving(othersThan(List.of(machine))).ifPresent(member -> {
             Long id = site.membersAt(member).get(machine.host);
-            if (id != null && site.attempt(member, () -> member.server.remove(id))) {
-                site.trace.add("remove: " + machine + " through " + member);
+            if (id != null && site.attempt(member, () -> member.running().remove(id))) {
+                run.note("remove: " + machine + " through " + member);
             }
         });
     }
@@ -348,18 +363,10 @@ final class Operator {
         var serving = some.stream()
                 .filter(each -> each.server != null && each.lastAck != null)
                 .toList();
-        return serving.isEmpty() ? Optional.empty() : Optional.of(pick(serving));
+        return serving.isEmpty() ? Optional.empty() : Optional.of(run.pick(serving));
     }
 
     private List<Machine> othersThan(List<Machine> some) {
         return site.machines.stream().filter(each -> !some.contains(each)).toList();
-    }
-
-    private boolean chance(int percent) {
-        return random.nextInt(100) < percent;
-    }
-
-    private <T> T pick(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
     }
 }

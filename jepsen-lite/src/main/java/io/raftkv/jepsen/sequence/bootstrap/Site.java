@@ -1,8 +1,12 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
+import static java.util.Objects.requireNonNull;
+import io.raftkv.jepsen.sequence.VirtualTime;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
 import io.grpc.StatusRuntimeException;
-import io.raftkv.server.sequences.Histories.Creation;
-import io.raftkv.server.sequences.Machine.Mode;
+import io.raftkv.jepsen.sequence.bootstrap.Histories.Creation;
+import io.raftkv.jepsen.sequence.bootstrap.Machine.Mode;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,47 +25,28 @@ import java.util.stream.IntStream;
 final class Site implements AutoCloseable {
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(700);
 
-    /** A command or a request, which may be refused. */
-    interface Attempt {
-        void run() throws Exception;
-    }
-
     final List<Machine> machines;
     final Histories histories;
-    final List<String> trace = new CopyOnWriteArrayList<>();
-    final List<String> violations = new CopyOnWriteArrayList<>();
 
+    private final SequenceRun run;
     private final Deployment deployment;
-    private final Path directory;
     private final AtomicInteger counter = new AtomicInteger();
     private final Set<Thread> stopped = ConcurrentHashMap.newKeySet();
 
-    /** @param network the first three bytes of loopback addresses that nothing else uses */
-    Site(Deployment deployment, Path directory, String network) {
+    Site(SequenceRun run, Deployment deployment) {
+        this.run = run;
         this.deployment = deployment;
-        this.directory = directory;
-        this.machines = IntStream.rangeClosed(1, 4)
-                .mapToObj(n -> new Machine(n, network + "." + n, directory.resolve("n" + n)))
-                .toList();
-        this.histories = new Histories(machines, trace::add, this::violate);
-    }
-
-    void violate(String rule) {
-        trace.add("VIOLATION: " + rule);
-        violations.add(rule);
-    }
-
-    Path newPath(String kind) {
-        return directory.resolve(kind + "-" + counter.incrementAndGet());
+        this.machines = IntStream.rangeClosed(1, 4).mapToObj(n -> new Machine(n, run)).toList();
+        this.histories = new Histories(machines, run::note);
     }
 
     /** Starts those that do not run, at the same time, and waits until they serve, are refused, or evidently wait for others. */
     void start(List<Machine> some) {
         var starting = some.stream()
-                .filter(each -> each.process == null || !each.process.isAlive())
+                .filter(each -> !each.isAlive())
                 .toList();
         for (Machine machine : starting) {
-            trace.add("start: " + machine + " " + machine.mode + machine.listed + (machine.isForced ? " force" : "")
+            run.note("start: " + machine + " " + machine.mode + machine.listed + (machine.isForced ? " force" : "")
                     + (machine.rebuildOf == 0 ? "" : " rebuild") + (machine.abandoned.isEmpty() ? "" : " abandon"));
             if (machine.isBlank && machine.mode != Mode.JOIN && machine.mode != Mode.EXISTING) {
                 machine.creations.add(
@@ -81,7 +66,7 @@ final class Site implements AutoCloseable {
         }
         VirtualTime.await(
                 Duration.ofSeconds(4),
-                () -> starting.stream().allMatch(each -> each.server != null || !each.process.isAlive()));
+                () -> starting.stream().allMatch(each -> each.server != null || !each.isAlive()));
     }
 
     /** It then moves its data aside, and says so. */
@@ -124,13 +109,13 @@ final class Site implements AutoCloseable {
         if (!attempt(machine, () -> machine.server = deployment.start(machine))) {
             return;
         }
-        var server = machine.server;
+        var server = machine.running();
         while (!server.hasEnded() && !stopped.contains(Thread.currentThread())) {
             write(machine, server);
             VirtualTime.sleep(BETWEEN_WRITES);
         }
         if (server.hasEnded()) {
-            trace.add("ended by itself: " + machine);
+            run.note("ended by itself: " + machine);
         }
         machine.server = null;
         machines.forEach(each -> each.creations.forEach(creation -> creation.reachable.remove(machine)));
@@ -154,7 +139,7 @@ final class Site implements AutoCloseable {
                 && server.watch(resumeFrom)
                         .filter(seen -> !seen.contains(value))
                         .isPresent()) {
-            violate("a watch from before the new cluster misses a write, and gets no error");
+            throw ScenarioFailure.mismatch("a watch at " + machine + " from revision " + resumeFrom + " of the former cluster", "neither", "write " + value + " or an error");
         }
     }
 
@@ -165,26 +150,24 @@ final class Site implements AutoCloseable {
         if (server != null
                 && last != null
                 && VirtualTime.await(Duration.ofSeconds(1), () -> !last.equals(machine.lastAck))) {
-            var current = machine.lastAck;
+            var current = requireNonNull(machine.lastAck);
             var first = histories.firstBefore(current);
             var due = new HashSet<>(current.writes());
             due.removeAll(first.writes());
-            if (server.watch(first.revision() + 1)
-                    .filter(seen -> !seen.containsAll(due))
-                    .isPresent()) {
-                violate("a resumed watch misses a write, and gets no error");
-            }
+            server.watch(first.revision() + 1).filter(seen -> !seen.containsAll(due)).ifPresent(seen -> {
+                throw ScenarioFailure.mismatch("the writes in a watch at " + machine + " after revision " + first.revision(), seen, "at least " + due + ", or an error");
+            });
         }
     }
 
     /** Returns whether it has succeeded. */
-    boolean attempt(Machine machine, Attempt attempt) {
+    boolean attempt(Machine machine, SequenceRun.Step attempt) {
         try {
             attempt.run();
             return true;
         } catch (Exception refused) {
             machine.lastRefusal = refused.toString();
-            trace.add("refused: " + machine + " " + refused);
+            run.note("refused: " + machine + " " + refused);
             return false;
         }
     }
@@ -192,13 +175,14 @@ final class Site implements AutoCloseable {
     void stop(List<Machine> some) {
         var running = some.stream().filter(each -> each.process != null).toList();
         for (Machine machine : running) {
-            trace.add("stop: " + machine);
-            stopped.add(machine.process);
-            machine.process.interrupt();
+            run.note("stop: " + machine);
+            Thread process = requireNonNull(machine.process);
+            stopped.add(process);
+            process.interrupt();
         }
         if (!VirtualTime.await(
-                Duration.ofMinutes(3), () -> running.stream().noneMatch(each -> each.process.isAlive()))) {
-            violate("a server does not stop");
+                Duration.ofMinutes(3), () -> running.stream().noneMatch(Machine::isAlive))) {
+            throw ScenarioFailure.late("after 3 minutes, one of " + running + " has not stopped");
         }
         running.forEach(each -> each.process = null);
     }
@@ -206,8 +190,8 @@ final class Site implements AutoCloseable {
     /** Stops the server, and takes its directory away. Returns where that is now. */
     Path wipe(Machine machine) {
         stop(List.of(machine));
-        trace.add("wipe: " + machine);
-        Path aside = newPath("former");
+        run.note("wipe: " + machine);
+        Path aside = run.newPath("former");
         if (Files.exists(machine.directory) && !machine.directory.toFile().renameTo(aside.toFile())) {
             throw new IllegalStateException("cannot move " + machine.directory);
         }
@@ -218,8 +202,7 @@ final class Site implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         stop(machines);
-        DirectoryTree.delete(directory);
     }
 }

@@ -1,10 +1,10 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
-import io.grpc.Server;
+import org.jspecify.annotations.Nullable;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.service.RaftServer;
-import io.raftkv.server.sequences.Deployment.Ack;
+import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 final class LibraryDeployment implements Deployment {
 
     private static String address(Machine machine) {
-        return machine.host + ":12380";
+        return machine.peerAddress;
     }
 
     private static RaftServer.Builder builder(Machine machine) {
@@ -58,7 +58,7 @@ final class LibraryDeployment implements Deployment {
     }
 
     @Override
-    public void restore(Machine machine, List<Machine> members, Path backup, Instant time) {
+    public void restore(Machine machine, List<Machine> members, Path backup, @Nullable Instant time) {
         builder(machine).initFromBackup(new Numbers(), backup);
     }
 

@@ -1,16 +1,19 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence;
 
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** The Java side of {@code virtual-time.c}. */
-final class VirtualTime {
+/**
+ * The Java side of {@code virtual-time.c}. Time passes only while all threads wait for a lock, a timer or a selector. So no thread may
+ * block in any other way, such as a platform thread that reads from a {@link java.net.Socket}, or waits for a process.
+ */
+public final class VirtualTime {
     private VirtualTime() {}
 
     /** Ends early if the thread is interrupted. */
-    static void sleep(Duration time) {
+    public static void sleep(Duration time) {
         try {
             Thread.sleep(time);
         } catch (InterruptedException stopped) {
@@ -19,7 +22,7 @@ final class VirtualTime {
     }
 
     /** Returns whether the condition has become true in time. */
-    static boolean await(Duration limit, BooleanSupplier condition) {
+    public static boolean await(Duration limit, BooleanSupplier condition) {
         long begin = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - begin > limit.toNanos()) {
@@ -35,13 +38,23 @@ final class VirtualTime {
      *
      * @return whether it got that far
      */
-    static boolean interruptAfter(int changes, Path directory, Runnable step) {
+    public static boolean interruptAfter(int changes, Path directory, Runnable step) {
         new File("/proc/freeze/" + changes + directory).mkdir();
         step.run();
         return new File("/proc/freeze/0/nothing").mkdir();
     }
 
-    static void exit(int status) {
+    /**
+     * Returns at a moment when all other threads wait. They go on when the caller wakes them, or waits itself.
+     *
+     * @param rounds how often the messages in transit are delivered, or timers expire, before that
+     */
+    public static void pauseOthers(int rounds) {
+        new File("/proc/pause/" + rounds).mkdir();
+    }
+
+    /** Ends the process at once. */
+    public static void exit(int status) {
         new File("/proc/exit/" + status).mkdir();
     }
 }

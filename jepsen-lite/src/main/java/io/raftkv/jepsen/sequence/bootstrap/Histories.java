@@ -1,6 +1,7 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
-import io.raftkv.server.sequences.Deployment.Ack;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
+import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * The checks. Each acknowledgement lists all writes of its cluster, so it either continues a known history or begins a new one.
  * A new one needs a {@link Creation} that explains it. What these checks allow is listed under "What cannot be prevented" in
- * {@code docs/bootstrap.md}.
+ * {@code kv-server/docs/bootstrap.md}.
  */
 final class Histories {
     /** A member tries to connect once a second. */
@@ -68,12 +69,10 @@ final class Histories {
 
     private final List<Machine> machines;
     private final Consumer<String> trace;
-    private final Consumer<String> violations;
 
-    Histories(List<Machine> machines, Consumer<String> trace, Consumer<String> violations) {
+    Histories(List<Machine> machines, Consumer<String> trace) {
         this.machines = machines;
         this.trace = trace;
-        this.violations = violations;
     }
 
     /**
@@ -136,11 +135,10 @@ final class Histories {
                 .findFirst()
                 .orElse(null);
         if (creation == null) {
-            violations.accept(
+            throw violation(
                     candidates.isEmpty()
                             ? "a cluster was created, or has lost writes, without any step that allows it"
-                            : candidates.getFirst().fault(first.ack()));
-            return 0;
+                            : candidates.getFirst().fault(first.ack()), first, histories.isEmpty() ? List.of() : histories.getLast());
         }
         creation.isUsed = true;
         trace.accept("new history by " + creation.kind + ": " + first.machine() + " in cluster "
@@ -154,7 +152,7 @@ final class Histories {
         if (other.stream()
                 .map(Write::value)
                 .anyMatch(value -> last.ack().writes().contains(value) && !inherited.contains(value))) {
-            violations.accept("two histories have merged");
+            throw violation("two histories have merged", last, other);
         }
         if (last.members().size() == 1
                 && last.ack().clusterId() == other.getFirst().ack().clusterId()) {
@@ -166,9 +164,14 @@ final class Histories {
             if (wasMember
                     && hasAnsweredThroughout(history, last.sentAt())
                     && hasAnsweredThroughout(ofLivingCluster, last.sentAt())) {
-                violations.accept("a lone duplicate of a member of a living cluster keeps acknowledging writes");
+                throw violation("a lone duplicate of a member of a living cluster keeps acknowledging writes", last, other);
             }
         }
+    }
+
+    private static ScenarioFailure violation(String rule, Write write, List<Write> other) {
+        return ScenarioFailure.wrong(rule + "\n  " + write.machine() + " answered: " + write.ack()
+                + (other.isEmpty() ? "" : "\n  " + other.getLast().machine() + " had answered: " + other.getLast().ack()));
     }
 
     /** Whether each of the last seconds has an answer. */

@@ -1,5 +1,6 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -45,7 +46,7 @@ interface Deployment {
     void init(Machine machine);
 
     /** Writes the directory of one of these members. Raises the revision, unless {@code time} is null. */
-    void restore(Machine machine, List<Machine> members, Path backup, Instant time);
+    void restore(Machine machine, List<Machine> members, Path backup, @Nullable Instant time);
 
     /** Writes the directory of a single member from its {@link Machine#survivors}. */
     void recover(Machine machine);

@@ -1,5 +1,9 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
+import io.raftkv.jepsen.sequence.SequenceRun;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +27,8 @@ final class Machine {
 
     final int number;
     final String host;
+    final String peerAddress;
+    final int clientPort;
     final Path directory;
 
     // The configuration. Nothing is removed from it unless a step says so.
@@ -37,7 +43,7 @@ final class Machine {
     Set<Integer> writesOfSurvivors = Set.of();
 
     /** The last acknowledgement from this disk; null if there was none. */
-    volatile Deployment.Ack lastAck;
+    volatile Deployment.@Nullable Ack lastAck;
 
     /** Whether the disk was wiped, and is not known to have got data since. */
     volatile boolean isBlank = true;
@@ -46,18 +52,29 @@ final class Machine {
     final List<Histories.Creation> creations = new CopyOnWriteArrayList<>();
 
     /** Null unless the server has started and still runs. */
-    volatile Deployment.Server server;
+    volatile Deployment.@Nullable Server server;
 
     volatile String lastRefusal = "";
 
     /** Starts the server, and is its client. Null after a stop. */
-    Thread process;
+    @Nullable Thread process;
 
-    Machine(int number, String host, Path directory) {
+    Machine(int number, SequenceRun run) {
         this.number = number;
-        this.host = host;
-        this.directory = directory;
+        this.host = "127.79.0." + number; // not behind proxies, which accept connections for a server that is down
+        this.peerAddress = host + ":" + run.network().peerPort();
+        this.clientPort = run.network().clientPort();
+        this.directory = run.newPath("n" + number);
         this.serverId = number;
+    }
+
+    boolean isAlive() {
+        return process != null && process.isAlive();
+    }
+
+    /** The server; throws an {@link IllegalStateException} if it does not run. */
+    Deployment.Server running() {
+        return Optional.ofNullable(server).orElseThrow(() -> new IllegalStateException(this + " does not run"));
     }
 
     Set<Integer> writes() {

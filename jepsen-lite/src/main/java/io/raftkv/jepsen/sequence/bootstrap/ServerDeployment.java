@@ -1,9 +1,11 @@
-package io.raftkv.server.sequences;
+package io.raftkv.jepsen.sequence.bootstrap;
 
+import org.jspecify.annotations.Nullable;
+import io.raftkv.jepsen.sequence.KvCluster;
+import io.raftkv.jepsen.sequence.CommandResult;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
@@ -22,7 +24,7 @@ import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.backup.command.Kvutl;
 import io.raftkv.server.config.ServerCommand;
-import io.raftkv.server.sequences.Deployment.Ack;
+import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -45,17 +47,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/**
- * {@code kv-server} and {@code kvutl}, used through their command lines and etcd's API.
- *
- * @param usesOnlyReleased whether to do without what release 39af8597 lacks
- */
-record ServerDeployment(boolean usesOnlyReleased) implements Deployment {
-    private static final int CLIENT_PORT = 12379;
+/** {@code kv-server} and {@code kvutl}, used through their command lines and etcd's API. */
+final class ServerDeployment implements Deployment {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
     private static String peerUrl(Machine machine) {
-        return "http://" + machine.host + ":12380";
+        return "http://" + machine.peerAddress;
     }
 
     private static List<String> memberFlags(Machine machine, List<Machine> members) {
@@ -80,7 +77,7 @@ record ServerDeployment(boolean usesOnlyReleased) implements Deployment {
     public Server start(Machine machine) {
         var flags = memberFlags(machine, machine.listed);
         flags.add("--listen-peer-urls=" + peerUrl(machine));
-        flags.add("--listen-client-urls=http://" + machine.host + ":" + CLIENT_PORT);
+        flags.add("--listen-client-urls=http://" + machine.host + ":" + machine.clientPort);
         flags.add("--initial-cluster-state="
                 + (machine.mode == Machine.Mode.BOOTSTRAP
                         ? "new"
@@ -95,11 +92,10 @@ record ServerDeployment(boolean usesOnlyReleased) implements Deployment {
                     "--rebuild-from-peers=" + (machine.rebuildOf == 0 ? "auto" : Long.toHexString(machine.rebuildOf)));
         }
         addAbandoned(machine, flags);
-        var server = KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
-                .orElseThrow());
+        var server = KvCluster.startServer(flags);
         return new Running(
                 server,
-                PeerChannels.open(new InetSocketAddress(machine.host, CLIENT_PORT), new PeerSecurity.Plaintext()));
+                PeerChannels.open(new InetSocketAddress(machine.host, machine.clientPort), new PeerSecurity.Plaintext()));
     }
 
     @Override
@@ -108,14 +104,12 @@ record ServerDeployment(boolean usesOnlyReleased) implements Deployment {
     }
 
     @Override
-    public void restore(Machine machine, List<Machine> members, Path backup, Instant time) {
+    public void restore(Machine machine, List<Machine> members, Path backup, @Nullable Instant time) {
         var words = memberFlags(machine, members);
         words.addAll(0, List.of("snapshot", "restore", backup.toString()));
         if (time != null) {
             words.addAll(
-                    usesOnlyReleased
-                            ? List.of("--bump-revision=1000000000", "--mark-compacted")
-                            : List.of("--raise-revision", "--restore-time=" + time));
+                    List.of("--raise-revision", "--restore-time=" + time));
         }
         kvutl(words);
     }
@@ -130,11 +124,9 @@ record ServerDeployment(boolean usesOnlyReleased) implements Deployment {
     }
 
     private static void kvutl(List<String> words) {
-        var bytes = new ByteArrayOutputStream();
-        var output = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        if (Kvutl.run(words.toArray(String[]::new), output, output) != 0) {
-            throw new IllegalStateException(
-                    bytes.toString(StandardCharsets.UTF_8).lines().toList().getLast());
+        var result = CommandResult.kvutl(words);
+        if (result.status() != 0) {
+            throw new IllegalStateException(result.err().strip());
         }
     }
 

@@ -4,8 +4,10 @@
 // there are none, the clocks jump to the earliest timeout. So real servers on loopback run through their timers as fast as the
 // processor allows, and never time out because the machine is slow. The order of threads remains the kernel's choice.
 //
-// It can also freeze a directory, which leaves the files as a killed process would; see is_frozen.
+// It can also freeze a directory, which leaves the files as a killed process would, and lead connections through proxies.
+// VirtualTime.java gives its commands by calls of mkdir.
 #define _GNU_SOURCE
+#include <arpa/inet.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -47,6 +49,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // guards all variables
 static struct waiter *waiters[MAX_WAITERS];
 static int waiting;
 static int working = 1;
+static int rounds_to_pause; // its address is the condition of the thread that waits for the pause
 
 // Clocks
 
@@ -86,6 +89,10 @@ static void continue_if_all_wait(void) {
     if (working > 0) return;
     int64_t earliest = NEVER;
     for (int i = 0; i < waiting; i++) {
+        if (waiters[i]->condition == &rounds_to_pause && rounds_to_pause-- == 0) {
+            wake(i, 0);
+            return;
+        }
         sockets[i] = (struct pollfd){waiters[i]->epoll, POLLIN, 0};
         if (waiters[i]->deadline < earliest) earliest = waiters[i]->deadline;
     }
@@ -195,7 +202,38 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*
     return 0;
 }
 
-// Interrupted steps
+// Links. PeerNetwork.java has the addresses: server N listens on 127.78.0.N, and reaches server M through 127.78.N.M.
+
+#define SERVER_NETWORK 0x7f4e00
+
+// On two processors, the thread that listens on a peer port is also the one that connects to the peers.
+static __thread struct sockaddr_in own;
+
+static int server_at(const struct sockaddr_in *address) {
+    uint32_t host = address->sin_family == AF_INET ? ntohl(address->sin_addr.s_addr) : 0;
+    return host >> 8 == SERVER_NETWORK ? host & 0xff : 0;
+}
+
+int listen(int socket, int backlog) {
+    char name[16];
+    pthread_getname_np(pthread_self(), name, sizeof name);
+    if (strncmp(name, "raft-transport", 14) == 0) getsockname(socket, (struct sockaddr *) &own, &(socklen_t){sizeof own});
+    return REAL(listen)(socket, backlog);
+}
+
+int connect(int socket, const struct sockaddr *address, socklen_t size) {
+    const struct sockaddr_in *peer = (const struct sockaddr_in *) address;
+    if (!server_at(&own) || !server_at(peer) || peer->sin_port != own.sin_port) return REAL(connect)(socket, address, size);
+    struct sockaddr_in proxy = *peer;
+    proxy.sin_addr.s_addr |= htonl(server_at(&own) << 8);
+    return REAL(connect)(socket, (struct sockaddr *) &proxy, sizeof proxy);
+}
+
+// Files. No power fails here, so a real fsync would only take time.
+
+int fsync(int file) { return 0; }
+
+int fdatasync(int file) { return 0; }
 
 static char frozen_directory[PATH_MAX];
 static int changes_left;
@@ -211,9 +249,11 @@ static int is_frozen(const char *path) {
 }
 
 // mkdir("/proc/exit/STATUS") ends the process. A JVM that exits waits for a timeout, while its halted threads count as working.
+// mkdir("/proc/pause/N") returns when all other threads wait, after they were woken N more times.
 int mkdir(const char *path, mode_t mode) {
     int status;
     if (sscanf(path, "/proc/exit/%d", &status) == 1) _exit(status);
+    if (sscanf(path, "/proc/pause/%d", &rounds_to_pause) == 1) return await((struct waiter){&rounds_to_pause, -1, NEVER}, NULL);
     pthread_mutex_lock(&lock);
     int has_failed = changes_left < 0;
     int is_command = sscanf(path, "/proc/freeze/%d%4095[^\n]", &changes_left, frozen_directory) == 2;

@@ -1,0 +1,109 @@
+package io.raftkv.jepsen.sequence;
+
+import java.util.stream.Stream;
+import java.util.Map;
+import java.util.List;
+import io.raftkv.raft.sim.LinkConditions;
+import java.net.InetSocketAddress;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Collection;
+import java.util.ArrayList;
+import io.raftkv.common.FreePorts;
+import io.raftkv.server.faults.Proxy;
+import io.raftkv.server.faults.Wire;
+
+/**
+ * The addresses of a sequence's servers, which are numbered from 1, and the links between them. {@code virtual-time.c} leads the
+ * connections of the Raft transport through a {@link Proxy}. Other connections, such as forwarded calls, are direct.
+ */
+public final class PeerNetwork implements AutoCloseable {
+
+    /** The highest number of a server. */
+    public static final int MAX_SERVERS = 9;
+
+    private final Proxy proxy = new Proxy();
+    private final List<Runnable> reservations = new ArrayList<>();
+    private final List<Integer> ports = FreePorts.pick(3, reservations::add);
+    private final Map<List<Integer>, Wire> wires = new ConcurrentHashMap<>();
+
+    PeerNetwork() {
+        for (int from = 1; from <= MAX_SERVERS; from++) {
+            for (int to = 1; to <= MAX_SERVERS; to++) {
+                proxy.open(
+                        new InetSocketAddress("127.78." + from + "." + to, peerPort()),
+                        new InetSocketAddress(host(to), peerPort()),
+                        wire(from, to),
+                        wire(to, from));
+            }
+        }
+    }
+
+    public static String host(int server) {
+        return "127.78.0." + server;
+    }
+
+    public int peerPort() {
+        return ports.get(0);
+    }
+
+    public int clientPort() {
+        return ports.get(1);
+    }
+
+    /** A further port that is free on each host. */
+    public int sparePort() {
+        return ports.get(2);
+    }
+
+    /** What one server sends to another. */
+    public Wire wire(int from, int to) {
+        return wires.computeIfAbsent(List.of(from, to), absent -> new Wire());
+    }
+
+    /** Returns another port on a server's host, at which a client reaches {@code port} through these wires. */
+    public int proxyFor(int server, int port, Wire requests, Wire answers) {
+        return proxy.open(
+                        new InetSocketAddress(host(server), 0),
+                        new InetSocketAddress(host(server), port),
+                        requests,
+                        answers)
+                .getPort();
+    }
+
+    /** Holds everything between this server and the others. */
+    public void isolate(int server) {
+        isolate(List.of(server));
+    }
+
+    /** Holds everything between these servers and the others. */
+    public void isolate(Collection<Integer> side) {
+        crossing(side).forEach(Wire::cut);
+    }
+
+    /** Breaks the connections of a server, drops what they hold, and lets new ones work. */
+    public void reconnect(int server) {
+        crossing(List.of(server)).forEach(Wire::reset);
+        VirtualTime.pauseOthers(1); // until the proxy has done that
+        crossing(List.of(server)).forEach(Wire::mend);
+    }
+
+    /** Ends all cuts and delays between servers. What was held arrives now. */
+    public void heal() {
+        for (Wire wire : wires.values()) {
+            wire.setConditions(LinkConditions.GOOD);
+            wire.mend();
+        }
+    }
+
+    private Stream<Wire> crossing(Collection<Integer> side) {
+        return wires.entrySet().stream()
+                .filter(link -> side.contains(link.getKey().getFirst()) != side.contains(link.getKey().getLast()))
+                .map(Map.Entry::getValue);
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+        reservations.forEach(Runnable::run);
+    }
+}

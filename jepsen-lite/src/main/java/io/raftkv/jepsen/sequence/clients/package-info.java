@@ -1,0 +1,7 @@
+/** See {@link io.raftkv.jepsen.sequence.clients.ClientSequence}. */
+@Internal
+@NullMarked
+package io.raftkv.jepsen.sequence.clients;
+
+import io.raftkv.common.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,68 @@
+package io.raftkv.jepsen.sequence.worker;
+
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.operator.OperatorSequence;
+import io.raftkv.jepsen.run.NodeProgram;
+import java.util.Locale;
+import java.util.List;
+import io.raftkv.jepsen.sequence.library.LibrarySequence;
+import io.raftkv.jepsen.sequence.connections.ConnectionSequence;
+import io.raftkv.jepsen.sequence.clients.ClientSequence;
+import io.raftkv.jepsen.sequence.bootstrap.BootstrapSequence;
+
+/** The kinds of sequences, in the order in which a search takes them. */
+public enum SequenceKind {
+    LIBRARY("RaftServer and RaftClient, with sessions, joins, leader jobs and a state on disk, under faults"),
+    CLIENTS("KvClient and kvctl's commands for data and users, compared with a model"),
+    OPERATOR("members, keyspaces, maintenance, backups and recovery, each followed by more work and crashes"),
+    CONNECTIONS("refused, cancelled and oversized calls, after which the same connection must serve"),
+    BOOTSTRAP("an operator wipes, restores and recovers servers, and leaves flags in place"),
+    LIBRARY_BOOTSTRAP("the same for a service on RaftServer");
+
+    private final String description;
+
+    SequenceKind(String description) {
+        this.description = description;
+    }
+
+    /**
+     * The kind with a name.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists all
+     */
+    public static SequenceKind named(String name) {
+        return NodeProgram.parse(SequenceKind.class, "--sequence", name);
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /** The test that is the sequence of a seed. */
+    public TestSpec test(long seed) {
+        return TestSpec.ofSequence(toString(), seed);
+    }
+
+    /** The test of a search's turn, from 0. The kinds take turns, and each has successive seeds. */
+    public static TestSpec inTurn(List<SequenceKind> kinds, long firstSeed, long turn) {
+        return kinds.get((int) (turn % kinds.size())).test(firstSeed + turn / kinds.size());
+    }
+
+    void run(SequenceRun run) throws Exception {
+        switch (this) {
+            case LIBRARY -> LibrarySequence.run(run);
+            case CLIENTS -> ClientSequence.run(run);
+            case OPERATOR -> OperatorSequence.run(run);
+            case CONNECTIONS -> ConnectionSequence.run(run);
+            case BOOTSTRAP -> BootstrapSequence.ofServers(run);
+            case LIBRARY_BOOTSTRAP -> BootstrapSequence.ofLibrary(run);
+        }
+    }
+
+    /** The name for {@code --sequence}. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

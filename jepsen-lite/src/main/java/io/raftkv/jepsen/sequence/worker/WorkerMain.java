@@ -1,0 +1,127 @@
+package io.raftkv.jepsen.sequence.worker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.raftkv.jepsen.sequence.VirtualTime;
+import io.raftkv.client.UnavailableException;
+import java.util.stream.Stream;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import io.raftkv.client.OutcomeUnknownException;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.io.InputStreamReader;
+import io.raftkv.jepsen.process.HarnessException;
+import java.nio.file.Files;
+import java.time.Duration;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
+import java.util.stream.Collectors;
+import java.io.BufferedReader;
+import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+
+/**
+ * The program that runs in virtual time. For each input line {@code KIND SEED}, it runs a sequence and prints {@link WorkerMessage}s. It
+ * exits at the first violation, or when the tester is gone. The servers log to the standard error.
+ */
+final class WorkerMain implements SequenceRun.Listener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerMain.class);
+    private static final Duration LONGEST_STEP = Duration.ofMinutes(10);
+    private static final int FRAMES_SHOWN = 5;
+
+    private final PrintStream tester = new PrintStream(System.out, true, UTF_8);
+    private volatile long sequenceBegun;
+    private volatile long stepBegun = System.nanoTime();
+
+    private WorkerMain() {}
+
+    public static void main(String[] arguments) throws Exception {
+        var worker = new WorkerMain();
+        System.setOut(System.err);
+        Thread.setDefaultUncaughtExceptionHandler(worker::fail);
+        Thread main = Thread.currentThread();
+        Thread.ofPlatform().daemon().start(() -> worker.limitSteps(main));
+        var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ", -1);
+            worker.run(SequenceKind.named(words[0]), Long.parseLong(words[1]));
+        }
+        VirtualTime.exit(0);
+    }
+
+    private void run(SequenceKind kind, long seed) throws Exception {
+        sequenceBegun = System.nanoTime();
+        Path directory = Files.createTempDirectory("sequence-").toRealPath();
+        var run = new SequenceRun(seed, directory, this);
+        kind.run(run);
+        run.step("stop", run::finish);
+        DirectoryTree.delete(directory);
+        saveCoverage();
+        send(Type.PASSED, "");
+    }
+
+    /** JaCoCo's agent cannot be asked over a socket here, because its thread would stop the virtual time. */
+    private static void saveCoverage() throws ReflectiveOperationException {
+        if (System.getenv(Worker.COVERAGE_AGENT) != null) {
+            Object agent = Class.forName("org.jacoco.agent.rt.RT").getMethod("getAgent").invoke(null);
+            agent.getClass().getMethod("dump", boolean.class).invoke(agent, true);
+        }
+    }
+
+    private void limitSteps(Thread main) {
+        while (System.nanoTime() - stepBegun < LONGEST_STEP.toNanos()) {
+            VirtualTime.sleep(Duration.ofMinutes(1));
+        }
+        exit(Type.LATE, "it has not ended after " + LONGEST_STEP.toMinutes() + " minutes, and waits" + ownFrames(main.getStackTrace()));
+    }
+
+    private void fail(Thread thread, Throwable thrown) {
+        LOG.error("the sequence has failed", thrown);
+        switch (thrown) {
+            case ScenarioFailure failure -> exit(failure.isLate() ? Type.LATE : Type.WRONG, String.valueOf(failure.getMessage()));
+            case HarnessException impossible -> exit(Type.IMPOSSIBLE, String.valueOf(impossible.getMessage()));
+            default -> exit(
+                    thrown instanceof UnavailableException || thrown instanceof OutcomeUnknownException ? Type.LATE : Type.WRONG,
+                    "expected success, but the thread " + thread.getName() + " got " + thrown + ownFrames(thrown.getStackTrace()));
+        }
+    }
+
+    private static String ownFrames(StackTraceElement[] stack) {
+        return Stream.of(stack)
+                .filter(frame -> frame.getClassName().startsWith("io.raftkv."))
+                .limit(FRAMES_SHOWN)
+                .map(frame -> "\n  at " + frame)
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public void begun(String step) {
+        stepBegun = System.nanoTime();
+        LOG.info("step: {}", step);
+        send(Type.BEGUN, step);
+    }
+
+    @Override
+    public void ended(String step) {
+        send(Type.ENDED, step);
+    }
+
+    @Override
+    public void noted(String text) {
+        LOG.info("{}", text);
+        send(Type.NOTE, text);
+    }
+
+    private synchronized void exit(Type type, String text) {
+        send(type, text);
+        VirtualTime.exit(1);
+    }
+
+    private synchronized void send(Type type, String text) {
+        tester.println(new WorkerMessage(type, System.nanoTime() - sequenceBegun, text).line());
+        if (tester.checkError()) {
+            VirtualTime.exit(1);
+        }
+    }
+}
