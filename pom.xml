@@ -97,7 +97,7 @@
     <!--
       How the tests run: flags of their JVMs, and how many of these work side by side; 1C is one per processor. With the
       optimizing compiler they would take twice the processor time, because none of them runs for long. New servers do not
-      wait 2 s for members of an earlier cluster; OperatorSequencesIT tests that wait in simulated time.
+      wait 2 s for members of an earlier cluster; the tester's sequences test that wait in virtual time.
     -->
     <raftkv.test.flags>-ea -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Draftkv.wait-for-members=false ${raftkv.jvm.flags}</raftkv.test.flags>
     <raftkv.test.jvms>1C</raftkv.test.jvms>

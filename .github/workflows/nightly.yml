@@ -420,7 +420,7 @@ jobs:
           name: recovery-logs-${{ matrix.check }}
           path: target/recovery/**/n*.log
 
-  operator-sequences:
+  sequences:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
@@ -431,9 +431,34 @@ jobs:
           java-version: 25
           cache: maven
       - run: >
-          mvn -B -ntp -Pslow -pl kv-server -am verify -Dtest=None -Dit.test=OperatorSequencesIT
-          -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
-          -Draftkv.sequences=2500 -Draftkv.sequences.seed=${{ github.run_number }}0000
+          jepsen-lite/bin/jepsen-lite run --sequence library,clients,operator,connections --within 1h
+          --seed ${{ github.run_number }}0000 --report target/sequences
+      - run: >
+          jepsen-lite/bin/jepsen-lite run --sequence bootstrap,library-bootstrap --runs 2500
+          --seed ${{ github.run_number }}0000 --report target/sequences
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: sequence-report
+          path: target/sequences
+
+  coverage:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # A search of ten minutes must execute half of each package.
+      - run: .ci/coverage/run
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: coverage
+          path: target/coverage/html
 
   released-etcd:
     runs-on: ubuntu-24.04

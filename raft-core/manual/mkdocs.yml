@@ -101,6 +101,7 @@ nav:
           - jepsen-lite/docs/power-loss.md # task
           - jepsen-lite/docs/ci.md # task
           - jepsen-lite/docs/running.md
+          - jepsen-lite/docs/sequences.md
           - jepsen-lite/docs/junit.md # task
           - jepsen-lite/docs/state-machines.md
           - jepsen-lite/docs/maelstrom.md

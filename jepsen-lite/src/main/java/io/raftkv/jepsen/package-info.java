@@ -5,6 +5,6 @@
  * io.raftkv.jepsen.sim.SimulatedWorld} and {@link io.raftkv.jepsen.process.ProcessWorld}.
  *
  * <p>The general tester is in {@code campaign}, {@code run}, {@code real}, {@code system}, {@code node}, {@code net} and {@code os}.
- * It does not depend on the packages that know particular servers: {@code etcd}, {@code sim} and {@code selftest}.
+ * It does not depend on the packages that know particular servers: {@code etcd}, {@code sim}, {@code sequence} and {@code selftest}.
  */
 package io.raftkv.jepsen;

@@ -74,7 +74,7 @@ class PackageDependenciesTest {
                     "os", "net", "real", "system", "node", "run", "campaign", "shrink", "report", "nemesis", "process"))
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(packages("etcd", "sim", "selftest"));
+            .resideInAnyPackage(packages("etcd", "sim", "sequence", "selftest"));
 
     @ArchTest
     static final ArchRule packagesFormNoCycle =

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.campaign;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Optional;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.process.HarnessException;
@@ -56,6 +57,7 @@ public final class Campaign {
     private boolean isSearch;
     private long lastSeed;
     private @Nullable RealRuns realRuns;
+    private @Nullable SequenceTurns sequences;
     private volatile @Nullable Failure violation;
     private @Nullable FinishedRun last;
     private Duration nextLine = BETWEEN_LINES;
@@ -100,6 +102,26 @@ public final class Campaign {
                 requireNonNull(options.within()),
                 this::elapsed,
                 report.err()::println);
+    }
+
+    /**
+     * Makes sequences a part of a search in the simulation. The search must have a time.
+     *
+     * @param tests the test of each turn, from 0
+     * @param turnsAtOnce so many follow each other without a pause
+     */
+    public void interleave(LongFunction<TestSpec> tests, int turnsAtOnce, Worlds worker) {
+        sequences = new SequenceTurns(
+                turn -> runSequence(worker, tests.apply(turn)), turnsAtOnce, requireNonNull(options.within()), this::elapsed);
+    }
+
+    private void runSequence(Worlds worker, TestSpec test) {
+        try {
+            perform(worker, Plan.of(test));
+        } catch (HarnessException | UncheckedIOException impossible) {
+            tally.addIncident(test.workload() + ": " + impossible.getMessage() + "; --world sim searches without sequences");
+            requireNonNull(sequences).end();
+        }
     }
 
     /** Runs a number of tests one after the other, until one is not good. */
@@ -159,12 +181,19 @@ public final class Campaign {
     }
 
     private void runSeed(Worlds worlds, Plan plan) {
-        if (realRuns != null && (realRuns.runIfDue().isPresent() || violation != null)) {
-            return;
+        if (realRuns != null) {
+            var unused = realRuns.runIfDue(); // a violation is already recorded
+        }
+        if (sequences != null && violation == null) {
+            sequences.runIfDue();
         }
         try {
-            if (perform(worlds, plan).isViolated() && realRuns != null) {
-                realRuns.end();
+            if (violation == null || realRuns == null) {
+                perform(worlds, plan);
+            }
+            if (violation != null) {
+                Optional.ofNullable(realRuns).ifPresent(RealRuns::end);
+                Optional.ofNullable(sequences).ifPresent(SequenceTurns::end);
             }
         } catch (HarnessException | UncheckedIOException explained) {
             throw explained;
@@ -225,7 +254,8 @@ public final class Campaign {
                 .skip(1)
                 .filter(second -> !second.result().isGood())
                 .forEach(second -> note(report.keepIncident(second)));
-        tally.addIncident("seed " + result.spec().seed() + (realRuns == null ? "" : " with real processes") + ": "
+        String kind = first.isSequence() ? " of a sequence" : realRuns == null ? "" : " with real processes";
+        tally.addIncident("seed " + result.spec().seed() + kind + ": "
                 + first.reason());
         return first.result(result);
     }

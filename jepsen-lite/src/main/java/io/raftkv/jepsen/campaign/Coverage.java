@@ -108,7 +108,7 @@ public final class Coverage {
                         !run.isReal() && rareChecks.contains(finding.check()) ? 1 : misses);
             }
         }
-        if (run.isReal() && owed.containsKey(new Item(Kind.CHECKS, REAL_PROCESSES))) {
+        if (run.isReal() && !run.isSequence() && owed.containsKey(new Item(Kind.CHECKS, REAL_PROCESSES))) {
             attempt(Kind.CHECKS, REAL_PROCESSES, wasChecked, 1);
         }
         if (spec.program() == null) { // the runs of programs and systems are good only with all their operations

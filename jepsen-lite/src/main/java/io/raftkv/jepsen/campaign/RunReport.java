@@ -188,7 +188,7 @@ public record RunReport(
         if (directory != null) {
             World world = run.world();
             TestResult result = run.result();
-            if (run.isReal()) {
+            if (run.isReal() && !run.isSequence()) {
                 copyServerLogs(directory.resolve(LOGS));
             }
             var traces = new ServerTraces(directory.resolve(LOGS));

@@ -15,6 +15,7 @@ final class Tally {
     private final Coverage coverage;
     private final List<String> incidents = new ArrayList<>();
     private int runs;
+    private int sequences;
     private int good;
     private int checked;
     private int warned;
@@ -34,6 +35,7 @@ final class Tally {
     synchronized void add(FinishedRun run) {
         coverage.add(run);
         runs++;
+        sequences += run.isSequence() ? 1 : 0;
         hasAvailabilityClaim |= run.availability().isPresent();
         hasLostEachServer |= run.availability().isPresent() && run.tookEffect(SystemNemeses.ROLLING_OUTAGE);
         lacksPowerLoss = lacksPowerLoss && !run.isSimulated() && !run.hasSurvivedPowerLoss();
@@ -75,7 +77,8 @@ final class Tally {
     }
 
     synchronized String counts() {
-        return good + " of " + runs + " runs were good, " + operations + " operations";
+        return good + " of " + runs + " runs were good, " + operations + " operations"
+ + (sequences == 0 || sequences == runs ? "" : "; " + sequences + " of the runs were sequences");
     }
 
     /** The seed and the reason of the last run that was not good; empty if there was none. */

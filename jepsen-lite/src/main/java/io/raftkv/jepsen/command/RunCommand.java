@@ -449,7 +449,24 @@ final class RunCommand extends Subcommand {
             campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
             plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
         }
-        return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(checks), CORES);
+        try (var worker = new Worker(List.of())) {
+            if (NARROWING.stream().noneMatch(this::isGiven)) {
+                plan.workloads(workloadsOf(SequenceKind.ROUND));
+                addSequences(campaign, worker);
+            }
+            return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(checks), CORES);
+        }
+    }
+
+    private void addSequences(Campaign campaign, Worker worker) {
+        String obstacle = worker.prepare();
+        if (!obstacle.isEmpty()) {
+            campaign.announce("this search tests less, because " + obstacle);
+            return;
+        }
+        // Two rounds try each kind with and without TLS. A single thread must also simulate meanwhile.
+        int turnsAtOnce = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
+        campaign.interleave(turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn), turnsAtOnce, quiet(worker::open));
     }
 
     private RunReport reportOfRun(String moreFlags) {

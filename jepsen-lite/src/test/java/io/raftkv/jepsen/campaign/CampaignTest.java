@@ -190,6 +190,33 @@ class CampaignTest {
         assertThat(realRuns).hasValue(throwsError ? 1 : 2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"sequence, 1, VIOLATION", "recovery, 2, VIOLATION", "recovery, 1, UNKNOWN", "impossible, 1, UNKNOWN", "sequence, 0, GOOD"})
+    void aSearchIsOnlyGoodIfAllItsSequencesAre(String check, int failures, Conclusion expected) throws Exception {
+        var clock = new AtomicLong();
+        var options = new Campaign.Options(1, Duration.ofMinutes(10), true, false);
+        var campaign = new Campaign("test", options, Coverage.ofRandom(List.of()), report(), clock::get);
+        var left = new AtomicInteger(failures);
+        campaign.interleave(turn -> TestSpec.ofSequence("library", turn + 7), 2, (plan, progress) -> {
+            if (check.equals("impossible")) {
+                throw new HarnessException("no space");
+            }
+            var finding = left.getAndDecrement() > 0 ? new Finding(check, new Verdict.Invalid("wrong")) : RECOVERED;
+            return new MadeUpWorld(plan, 0, open(plan, progress).history(), List.of(finding), takesEffect);
+        });
+
+        Conclusion conclusion = campaign.search(
+                this::open,
+                seed -> {
+                    clock.addAndGet(Duration.ofMinutes(4).toNanos());
+                    return TestSpec.of("register", "none", seed);
+                },
+                1);
+
+        assertThat(conclusion).isEqualTo(expected);
+        assertThat(headline().endsWith("run --sequence library --seed 7")).isEqualTo(expected == Conclusion.VIOLATION);
+    }
+
     private RunReport report() {
         var out = new PrintWriter(output);
         return new RunReport(out, out, null, "", directory, null, Set.of());

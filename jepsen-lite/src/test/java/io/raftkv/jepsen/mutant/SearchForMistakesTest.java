@@ -3,6 +3,14 @@ package io.raftkv.jepsen.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import org.junit.jupiter.api.condition.OS;
+import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import io.raftkv.jepsen.command.JepsenLite;
+import java.util.HashSet;
+import java.io.File;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import java.util.Arrays;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
@@ -34,12 +42,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Looks for each planted mistake as somebody would who does not know it: with {@code jepsen-lite run} and no flag. It writes
- * a table with the processor time that each one took to {@code target/mistakes.md}. A run with real processes counts
- * with its whole duration.
+ * Looks for each injected bug as somebody would who does not know it: with {@code jepsen-lite run}. It writes a table to {@code
+ * target/mistakes.md}, and each search's output beside it. Times are the CPU time of the tester and all its processes.
  */
+@EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "raftkv.jepsen.search-seconds", matches = "\\d+")
-@Execution(ExecutionMode.CONCURRENT)
+@Execution(ExecutionMode.SAME_THREAD)
 class SearchForMistakesTest {
 
     private static final Duration LONGEST = Duration.ofSeconds(Long.getLong("raftkv.jepsen.search-seconds", 0));
@@ -47,10 +55,12 @@ class SearchForMistakesTest {
     /** Only mistakes with a match in {@code group: name} are searched for; {@code ^api:} selects a group. */
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("raftkv.jepsen.mistakes", ""));
 
-    /** The real runs are planned as in a search of the default length, whenever this test gives up. */
-    private static final Duration USUAL_SEARCH = Duration.ofMinutes(10);
+    private static final Pattern AGAIN = Pattern.compile("(?m)^again: \\S+ (.*)");
+    private static final Path OUTPUTS = Path.of("target", "mistakes");
+    private static final int MILLIS_PER_TICK = 10;
 
-    private static final MutatedBuild CORRECT = new MutatedBuild(List.of());
+    /** The commands that the unchanged code has passed. */
+    private static final Set<String> PASSED = new HashSet<>();
 
     static Stream<Mutant> bugs() {
         return Mutants.byGroup().entrySet().stream()
@@ -65,53 +75,57 @@ class SearchForMistakesTest {
 
     @ParameterizedTest
     @MethodSource("bugs")
-    void mistakeIsFoundWithoutAnyFlag(Mutant mutant, @TempDir Path classes) throws IOException {
-        var build = mutant.build();
-        var servers =
-                ProcessTrial.of(new ProcessOptions(mutant.program(classes), NetworkKind.PROXY, ClockKind.SERVER, null));
-        var time = new SearchTime();
-        var real = new RealRuns(
-                ProcessDraw.besideSimulation(null),
-                new ProcessTrial(test -> time.ofProcesses(() -> servers.world().apply(test))),
-                1,
-                USUAL_SEARCH,
-                time::elapsed,
-                line -> System.out.println(mutant + ": " + line));
-        for (long seed = 1; ; seed++) {
-            var violation = real.runIfDue();
-            if (violation.isPresent()) {
-                confirm(mutant, violation.get(), time.elapsed());
-                return;
+    void mistakeIsFoundWithoutAnyFlag(Mutant mutant, @TempDir Path classes) throws Exception {
+        mutant.program(classes);
+        Path output = Files.createDirectories(OUTPUTS).resolve(mutant.name().replaceAll("\\W+", "-") + ".log");
+        Process search = start(classes + File.pathSeparator, "run --no-shrink", output);
+        long millis = 0;
+        try {
+            while (!search.waitFor(250, TimeUnit.MILLISECONDS) && millis < LONGEST.toMillis()) {
+                millis = Stream.concat(Stream.of(search.toHandle()), search.descendants())
+                        .mapToLong(SearchForMistakesTest::cpuMillis)
+                        .sum();
             }
-            var broken = build.run(Trial.DRAWN, seed);
-            var elapsed = time.elapsed();
-            if (!broken.isEmpty()) {
-                note(mutant, "%d | %.1f | %s".formatted(seed, elapsed.toMillis() / 1e3, String.join(", ", broken)));
-                assertThat(CORRECT.run(Trial.DRAWN, seed))
-                        .as("what the correct servers break with seed %d", seed)
-                        .isEmpty();
-                return;
+            if (search.isAlive() || search.exitValue() != 1) {
+                note(mutant, "not found in " + millis / 1000 + " | ");
+                fail("no violation; see " + output);
             }
-            if (elapsed.compareTo(LONGEST) >= 0) {
-                note(mutant, "to %d | not found in %d | ".formatted(seed, LONGEST.toSeconds()));
-                fail("no violation up to seed %d", seed);
-            }
+        } finally {
+            search.destroy();
+            search.waitFor();
         }
+        String again = AGAIN.matcher(Files.readString(output)).results().findFirst().orElseThrow().group(1);
+        if (!PASSED.contains(again)) {
+            assertThat(start("", again, OUTPUTS.resolve("unchanged.log")).waitFor())
+                    .as("the exit status of %s with the unchanged code", again)
+                    .isNotEqualTo(1);
+            PASSED.add(again);
+        }
+        note(mutant, millis / 1000 + " | " + again);
     }
 
-    private static void confirm(Mutant mutant, TestResult violation, Duration elapsed) {
-        var broken = violation.findings().stream()
-                .filter(finding -> finding.verdict() instanceof Verdict.Invalid)
-                .toList();
-        broken.forEach(
-                finding -> System.out.println(mutant + ": " + finding.verdict().explanation()));
-        String checks = broken.stream().map(Finding::check).collect(Collectors.joining(", "));
-        note(
-                mutant,
-                "processes, %s | %.1f | %s".formatted(violation.spec().workload(), elapsed.toMillis() / 1e3, checks));
-        assertThat(ProcessTrial.of(ProcessOptions.USUAL).run(violation.spec()).findings())
-                .as("what the correct servers break with %s", violation.spec().commandLine("process"))
-                .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
+    /** Starts the tester with the flags of its script. */
+    private static Process start(String firstOnClassPath, String arguments, Path output) throws IOException {
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Dlogback.configurationFile=logback-jepsen.xml",
+                "-cp",
+                firstOnClassPath + System.getProperty("java.class.path"),
+                JepsenLite.class.getName()));
+        command.addAll(List.of(arguments.split(" ")));
+        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    }
+
+    /** The user and system time of a process and of its children that have ended: fields 14 to 17 in proc_pid_stat(5). */
+    private static long cpuMillis(ProcessHandle process) {
+        try {
+            String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
+            String[] fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+            return MILLIS_PER_TICK * Arrays.stream(fromThird, 11, 15).mapToLong(Long::parseLong).sum();
+        } catch (IOException ended) {
+            return 0;
+        }
     }
 
     private static void note(Mutant mutant, String result) {
@@ -122,35 +136,8 @@ class SearchForMistakesTest {
 
     @AfterAll
     static void writeTable() throws IOException {
-        var lines = new ArrayList<>(List.of("| mistake | seed | seconds | violated |", "|---|---|---|---|"));
+        var lines = new ArrayList<>(List.of("| bug | seconds | found by |", "|---|---|---|"));
         lines.addAll(ROWS.values());
         Files.write(Path.of("target", "mistakes.md"), lines);
-    }
-
-    /** The time of one search, which one thread performs. */
-    private static final class SearchTime {
-        private final Duration begin = processorTime();
-        private Duration waited = Duration.ZERO;
-
-        Duration elapsed() {
-            return processorTime().minus(begin).plus(waited);
-        }
-
-        /** Performs a real run, one at a time, because those of several searches would slow each other down. */
-        TestResult ofProcesses(Supplier<TestResult> run) {
-            synchronized (SearchTime.class) {
-                long start = System.nanoTime();
-                Duration before = processorTime();
-                TestResult result = run.get();
-                waited = waited.plusNanos(System.nanoTime() - start)
-                        .minus(processorTime().minus(before));
-                return result;
-            }
-        }
-
-        /** Of this thread, so that other programs, and other tests beside this one, do not count. */
-        private static Duration processorTime() {
-            return Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sequence.worker;
 
+import java.util.Collections;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.operator.OperatorSequence;
@@ -11,7 +12,7 @@ import io.raftkv.jepsen.sequence.connections.ConnectionSequence;
 import io.raftkv.jepsen.sequence.clients.ClientSequence;
 import io.raftkv.jepsen.sequence.bootstrap.BootstrapSequence;
 
-/** The kinds of sequences, in the order in which a search takes them. */
+/** The kinds of sequences. */
 public enum SequenceKind {
     LIBRARY("RaftServer and RaftClient, with sessions, joins, leader jobs and a state on disk, under faults"),
     CLIENTS("KvClient and kvctl's commands for data and users, compared with a model"),
@@ -19,6 +20,10 @@ public enum SequenceKind {
     CONNECTIONS("refused, cancelled and oversized calls, after which the same connection must serve"),
     BOOTSTRAP("an operator wipes, restores and recovers servers, and leaves flags in place"),
     LIBRARY_BOOTSTRAP("the same for a service on RaftServer");
+
+    /** The order of a search. The last two kinds take only some of their steps in a run, and are short. */
+    public static final List<SequenceKind> ROUND = List.of(
+            LIBRARY, CLIENTS, OPERATOR, CONNECTIONS, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP);
 
     private final String description;
 
@@ -46,7 +51,10 @@ public enum SequenceKind {
 
     /** The test of a search's turn, from 0. The kinds take turns, and each has successive seeds. */
     public static TestSpec inTurn(List<SequenceKind> kinds, long firstSeed, long turn) {
-        return kinds.get((int) (turn % kinds.size())).test(firstSeed + turn / kinds.size());
+        int position = (int) (turn % kinds.size());
+        SequenceKind kind = kinds.get(position);
+        long inEarlierRounds = turn / kinds.size() * Collections.frequency(kinds, kind);
+        return kind.test(firstSeed + inEarlierRounds + Collections.frequency(kinds.subList(0, position), kind));
     }
 
     void run(SequenceRun run) throws Exception {

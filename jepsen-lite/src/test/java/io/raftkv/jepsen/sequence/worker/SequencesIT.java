@@ -1,0 +1,45 @@
+package io.raftkv.jepsen.sequence.worker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Runner;
+
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+@Execution(ExecutionMode.SAME_THREAD)
+class SequencesIT {
+    private static Worker worker;
+
+    @BeforeAll
+    static void prepare() {
+        worker = new Worker(List.of());
+        assumeTrue(worker.prepare().isEmpty() || "true".equals(System.getenv("CI")), "needs gcc");
+    }
+
+    @AfterAll
+    static void close() {
+        worker.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LIBRARY, 2", "CLIENTS, 2", "OPERATOR, 2", "CONNECTIONS, 2", "BOOTSTRAP, 25", "LIBRARY_BOOTSTRAP, 25"})
+    void theProductPassesEachKindOfSequence(SequenceKind kind, int seeds) {
+        for (long seed = 1; seed <= seeds; seed++) {
+            var result = Runner.run(worker.open(Plan.of(kind.test(seed)), line -> {}));
+
+            assertThat(result.isGood()).as("seed %d: %s", seed, result.findings()).isTrue();
+            assertThat(result.history().operations()).hasSizeGreaterThan(10);
+        }
+    }
+}
