@@ -227,7 +227,7 @@ public final class Charge implements AutoCloseable {
     public Future<?> after(Duration delay, Runnable task) {
         try {
             return budget.timer().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException stopped) {
+        } catch (RejectedExecutionException | UnsupportedOperationException stoppedOrUnlimited) {
             return CompletableFuture.completedFuture(null);
         }
     }

@@ -297,8 +297,8 @@ public final class MemoryBudget implements AutoCloseable {
     private void later(Duration delay, Runnable task) {
         try {
             var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException closed) {
-            // The server has stopped, and its connections are closed.
+        } catch (RejectedExecutionException | UnsupportedOperationException noTimer) {
+            // The server has stopped and its connections are closed, or the budget is unlimited and no call waits.
         }
     }
 
