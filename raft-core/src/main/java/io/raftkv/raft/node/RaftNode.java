@@ -213,7 +213,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * @param fromIndex at least 1
      * @param maxBytes the size of the entries at most; the first one is always returned
      * @return the entries from there on, without a gap; none if that entry is not in the log. The future is completed by
-     *     one of the node's loops, and never if the node stops first
+     *     one of the node's loops, or fails with {@link RaftException.Stopped} if the node stops first
      */
     public CompletableFuture<List<LogEntry>> readLog(long fromIndex, long maxBytes) {
         if (fromIndex < 1) {

@@ -30,9 +30,12 @@ import io.raftkv.raft.node.status.Removals;
 import io.raftkv.raft.node.status.StatusPublisher;
 import io.raftkv.raft.storage.RaftStorage;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, connects, starts and closes the parts of a node, and passes the calls of {@code RaftNode} to them. */
 public final class Pipeline<R> {
@@ -64,6 +67,11 @@ public final class Pipeline<R> {
     private final LogFsync log;
     private final Applier<R> applier;
     private final Listeners listeners;
+
+    /** The unanswered calls of {@link #readLog}, whose jobs may be in either of two queues when the node stops. */
+    private final Queue<CompletableFuture<?>> logReads = new ConcurrentLinkedQueue<>();
+
+    private volatile RaftException.@Nullable Stopped stopped;
 
     public Pipeline(
             RaftNodeConfig config,
@@ -193,7 +201,14 @@ public final class Pipeline<R> {
 
     public CompletableFuture<List<LogEntry>> readLog(long fromIndex, long maxBytes) {
         var job = new LogWriter.Job.ReadForOwner(fromIndex, maxBytes, new CompletableFuture<>());
-        inbox.complete(() -> writer.submit(job));
+        logReads.add(job.entries());
+        var unused = job.entries().whenComplete((entries, failure) -> logReads.remove(job.entries()));
+        var reason = stopped; // read after the addition, so that either this method or close() answers
+        if (reason == null) {
+            inbox.complete(() -> writer.submit(job));
+        } else {
+            job.entries().completeExceptionally(reason);
+        }
         return job.entries();
     }
 
@@ -236,6 +251,8 @@ public final class Pipeline<R> {
         loop.close();
         status.close();
         writer.close();
+        stopped = reason;
+        logReads.forEach(read -> read.completeExceptionally(reason));
         requests.stop(reason); // before the loops that wait for the state machine, which may block
         snapshots.loop().close();
         applier.loop().close();
