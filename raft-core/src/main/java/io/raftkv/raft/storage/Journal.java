@@ -89,7 +89,8 @@ public final class Journal implements AutoCloseable {
 
     /** Whether it is time for a {@linkplain #beginCheckpoint checkpoint}. */
     public boolean isFull() {
-        return current.bytes() >= options.segmentBytes();
+        // The header alone never fills a file. Otherwise, each checkpoint would cause another one.
+        return current.bytes() > Sector.BYTES && current.bytes() >= options.segmentBytes();
     }
 
     /** Continues in a new file. The logs that have entries in the older ones should now be fsynced. */

@@ -16,6 +16,17 @@ class JournalTest {
     private static final StorageOptions OPTIONS = new StorageOptions(64 << 10, 1);
 
     @Test
+    void emptyJournalIsNotFullEvenIfItsHeaderExceedsTheLimit() throws IOException {
+        var disk = new SimulatedDisk("disk", new Random(1));
+        var journal = Journal.open(disk, IDENTITY, new StorageOptions(256, 1), batches -> {});
+        assertThat(journal.isFull()).isFalse();
+
+        append(journal, 1);
+
+        assertThat(journal.isFull()).isTrue();
+    }
+
+    @Test
     void noStepFreesMoreThanAnEighthOfAFullFile() throws IOException {
         var disk = new SimulatedDisk("disk", new Random(1)).withWindowsRules();
         var journal = atTheEndOfACheckpoint(disk);
