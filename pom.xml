@@ -40,6 +40,7 @@
     <module>kv-server</module>
     <module>jepsen-lite/checker</module>
     <module>jepsen-lite/model-checker</module>
+    <module>jepsen-lite/interleavings</module>
     <module>jepsen-lite</module>
     <module>raft-core/exercises</module>
     <module>kv-server/distribution</module>
