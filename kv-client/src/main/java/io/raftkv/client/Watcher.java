@@ -60,6 +60,10 @@ public final class Watcher implements AutoCloseable {
     private Backoff backoff;
     private @Nullable Stream stream;
     private @Nullable CompletableFuture<WatchEvents> taker;
+
+    /** The future that is being completed with the oldest changes. They stay queued meanwhile, because it may be cancelled. */
+    private @Nullable CompletableFuture<WatchEvents> offeredTo;
+
     private @Nullable RuntimeException end;
 
     private Watcher(Connections connections, Watch watch, SeenHistory seen, Duration timeout) {
@@ -202,26 +206,35 @@ public final class Watcher implements AutoCloseable {
             CompletableFuture<WatchEvents> to;
             WatchEvents events;
             synchronized (this) {
+                if (!finishOffer()) {
+                    return; // the thread that makes the offer continues afterwards
+                }
                 to = taker;
-                events = arrived.poll();
+                events = arrived.peek();
                 if (to == null || events == null) {
-                    if (events != null) {
-                        arrived.addFirst(events);
-                    } else if (to != null && end != null) {
+                    if (to != null && end != null) {
                         to.completeExceptionally(end);
                     }
                     return;
                 }
                 taker = null;
+                offeredTo = to;
             }
-            if (to.complete(events)) {
+            to.complete(events);
+        }
+    }
+
+    /** Removes the oldest changes if a caller has received them. Returns false while that is undecided. */
+    private synchronized boolean finishOffer() {
+        var offer = offeredTo;
+        if (offer != null && offer.isDone()) {
+            offeredTo = null;
+            if (!offer.isCompletedExceptionally() && arrived.element().equals(offer.resultNow())) {
+                arrived.remove();
                 requestMore();
-                return;
-            }
-            synchronized (this) {
-                arrived.addFirst(events);
             }
         }
+        return offeredTo == null;
     }
 
     private synchronized void requestMore() {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 class WatcherInterleavingTest {
 
     @Test
-    void eventThatArrivesWhileAWaitIsCancelledIsNotLost() {
-        Race.explore(race -> {
+    void eventsKeepTheirOrderWhenAWaitIsCancelled() {
+        Race.explore(2_000, race -> {
             var server = new Server();
             var watcher = server.watch();
             var next = new AtomicReference<CompletableFuture<WatchEvents>>();
