@@ -54,11 +54,24 @@ final class IdentityFile {
             throw StorageException.lostData(
                     where + " is damaged, so the server cannot tell which member this data belongs to");
         }
-        return new Identity(ids[0], ids[1]);
+        return owner(ids[0], ids[1], where);
+    }
+
+    private static Identity owner(long clusterId, long serverId, String where) {
+        try {
+            return new Identity(clusterId, serverId);
+        } catch (IllegalArgumentException e) {
+            throw new StorageException(where + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** Throws {@link StorageException} unless the ids that a file contains are those of {@code expected}. */
+    static void requireOwner(long clusterId, long serverId, Identity expected, String where) {
+        requireSame(owner(clusterId, serverId, where), expected, where);
     }
 
     /** @throws StorageException if {@code found}, the owner of {@code what}, is not {@code expected} */
-    static void requireSame(Identity found, Identity expected, String what) {
+    private static void requireSame(Identity found, Identity expected, String what) {
         if (!found.equals(expected)) {
             throw new StorageException(what + " belongs to " + found + ", not to " + expected
                     + ". Check the directory, and which member of which cluster this server was started as");

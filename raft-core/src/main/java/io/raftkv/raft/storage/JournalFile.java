@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import io.raftkv.raft.core.LogEntry;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,10 +141,14 @@ final class JournalFile implements AutoCloseable {
         var batches = new ArrayList<Journal.Batch>();
         int at = Sector.BYTES;
         for (var record = recordAt(bytes, number, at); record != null; record = recordAt(bytes, number, at)) {
-            at = Math.toIntExact(Sector.atOrAfter((long) at + RECORD_HEAD_BYTES + record.remaining()));
-            while (record.hasRemaining()) {
-                batches.add(batchIn(record));
+            try {
+                while (record.hasRemaining()) {
+                    batches.add(batchIn(record));
+                }
+            } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+                throw new StorageException(where(disk, number) + " has a malformed record at offset " + at, e);
             }
+            at = Math.toIntExact(Sector.atOrAfter((long) at + RECORD_HEAD_BYTES + record.limit()));
         }
         // Each record was fsynced before the next one was written, so a later one proves that this one had been
         // durable.
@@ -172,10 +177,10 @@ final class JournalFile implements AutoCloseable {
     private static long checkHeader(ByteBuffer bytes, Disk disk, Identity owner, long number) {
         String where = where(disk, number);
         long[] values = CheckedBlock.values(bytes.slice(0, Math.min(HEADER_BYTES, bytes.limit())), FORMAT, 4, where);
-        if (values == null || values[2] != number) {
+        if (values == null || values[2] != number || values[3] > number) {
             throw StorageException.lostData(where + " is damaged at offset 0");
         }
-        IdentityFile.requireSame(new Identity(values[0], values[1]), owner, where);
+        IdentityFile.requireOwner(values[0], values[1], owner, where);
         return values[3];
     }
 

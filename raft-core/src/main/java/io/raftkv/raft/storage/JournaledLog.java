@@ -1,7 +1,9 @@
 package io.raftkv.raft.storage;
 
 import io.raftkv.common.Internal;
+import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.SnapshotMetadata;
 import java.io.IOException;
@@ -114,7 +116,7 @@ public final class JournaledLog {
         }
         String where = "file " + EPOCH_PATH + " in data directory " + disk.describe();
         long[] values = CheckedBlock.values(block.flip(), EPOCH_FORMAT, 3, where);
-        if (values == null) {
+        if (values == null || values[0] == 0 || values[1] == 0) {
             throw StorageException.lostData(where + " is damaged, so the entries in the journal cannot be used");
         }
         return new JournaledLog(disk, storage, new Replica(values[0], values[1]), values[2]);
@@ -206,8 +208,35 @@ public final class JournaledLog {
                         + (next - 1) + ", but the journal continues with entry "
                         + lost.getFirst().index());
             }
+            requireAppendable(lost);
             storage.write(List.of(new Effects.Write.Append(lost)));
         }
         storage.sync();
+    }
+
+    /** The storage trusts its caller, but these entries were read from a file. */
+    private void requireAppendable(List<LogEntry> entries) {
+        var state = storage.recovered(0);
+        var previous = state.termRuns().isEmpty()
+                ? state.snapshot().lastIncluded()
+                : state.termRuns().getLast();
+        for (LogEntry entry : entries) {
+            if (entry.term() < previous.term() || entry.term() > state.currentTerm()) {
+                throw StorageException.lostData(
+                        describe(entry) + " should have a term from " + previous.term() + " to " + state.currentTerm());
+            }
+            if (entry.type() == EntryType.CONFIGURATION) {
+                try {
+                    var unused = Configuration.decode(entry.payload());
+                } catch (IllegalArgumentException e) {
+                    throw new StorageException(describe(entry) + " cannot be read: " + e.getMessage(), e);
+                }
+            }
+            previous = entry.position();
+        }
+    }
+
+    private String describe(LogEntry entry) {
+        return "the journal's entry " + entry.position() + " for the log in data directory " + disk.describe();
     }
 }

@@ -58,7 +58,7 @@ final class LogRecovery {
         disk.forceDirectory(Segment.DIRECTORY);
         NewFile.deleteLeftovers(disk, Segment.DIRECTORY);
         snapshot = findStart();
-        long truncateFrom = TruncationMarker.read(disk);
+        long truncateFrom = TruncationMarker.read(disk, snapshot.lastIncluded().index());
         var kept = new LogFiles(disk, snapshot).deleteForgotten();
         while (kept.size() > 1 && kept.getLast() >= truncateFrom) {
             Segment.delete(disk, kept.removeLast());

@@ -22,6 +22,11 @@ record LogStart(Stage stage, SnapshotMetadata snapshot) {
     static final String PATH = Segment.DIRECTORY + "/" + NAME;
 
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d73L, 1); // "raftkv-s"
+    private static final int VALUES = 5;
+
+    /** More entries than there can ever be. The indexes after a higher one could overflow. */
+    private static final long MAX_INDEX = 1L << 62;
+
     private static final LogStart AT_THE_FIRST_ENTRY = new LogStart(Stage.SETTLED, SnapshotMetadata.NONE);
 
     /** Whether the log's files match this file. */
@@ -46,7 +51,7 @@ record LogStart(Stage stage, SnapshotMetadata snapshot) {
     /** Replaces the file; durable on return. */
     void write(Disk disk, Identity identity) throws IOException {
         var configuration = snapshot.configuration().encode();
-        var content = ByteBuffer.allocate(5 * Long.BYTES + configuration.remaining());
+        var content = ByteBuffer.allocate(VALUES * Long.BYTES + configuration.remaining());
         content.putLong(identity.clusterId()).putLong(identity.serverId()).putLong(stage.code);
         content.putLong(snapshot.lastIncluded().index())
                 .putLong(snapshot.lastIncluded().term());
@@ -64,18 +69,25 @@ record LogStart(Stage stage, SnapshotMetadata snapshot) {
             return AT_THE_FIRST_ENTRY;
         }
         var content = file.read();
-        if (content == null) {
-            throw StorageException.lostData(
-                    file.where() + " is damaged, so the server cannot tell where the log begins");
+        if (content == null || content.remaining() < VALUES * Long.BYTES) {
+            throw damaged(file);
         }
-        IdentityFile.requireSame(new Identity(content.getLong(), content.getLong()), identity, file.where());
-        var stage = content.getLong() == Stage.SETTLED.code ? Stage.SETTLED : Stage.RESETTING;
+        IdentityFile.requireOwner(content.getLong(), content.getLong(), identity, file.where());
+        long code = content.getLong();
+        var stage = code == Stage.SETTLED.code ? Stage.SETTLED : Stage.RESETTING;
         var lastIncluded = new LogPosition(content.getLong(), content.getLong());
+        if (code != stage.code || lastIncluded.index() < 0 || lastIncluded.index() > MAX_INDEX) {
+            throw damaged(file);
+        }
         try {
             return new LogStart(stage, new SnapshotMetadata(lastIncluded, Configuration.decode(content)));
         } catch (IllegalArgumentException e) {
             throw new StorageException(file.where() + " cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    private static StorageException damaged(CheckedFile file) {
+        return StorageException.lostData(file.where() + " is damaged, so the server cannot tell where the log begins");
     }
 
     private static CheckedFile file(Disk disk) {

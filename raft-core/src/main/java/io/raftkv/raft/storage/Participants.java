@@ -28,6 +28,9 @@ public final class Participants {
 
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d70L, 1); // "raftkv-p"
 
+    /** The cluster id, the server id, and the number of servers. */
+    private static final int HEAD_VALUES = 3;
+
     /** Far more than the members of any bootstrap. It limits what a peer can make this server store. */
     private static final int MAX_NONCES = 256;
 
@@ -60,7 +63,11 @@ public final class Participants {
         var nonces = new TreeMap<Long, Long>();
         var content = file.exists() ? file.read() : null;
         if (content != null) {
-            IdentityFile.requireSame(new Identity(content.getLong(), content.getLong()), identity, file.where());
+            int capacity = content.remaining() / Long.BYTES - HEAD_VALUES;
+            if (capacity < 0 || content.getLong((HEAD_VALUES - 1) * Long.BYTES) > capacity) {
+                throw new StorageException(file.where() + " cannot be read: its list of servers is cut off");
+            }
+            IdentityFile.requireOwner(content.getLong(), content.getLong(), identity, file.where());
             for (long count = content.getLong(); count > 0; count--) {
                 ids.add(content.getLong());
             }
@@ -166,7 +173,7 @@ public final class Participants {
     }
 
     private void replace(Set<Long> servers, Map<Long, Long> newNonces) {
-        var content = ByteBuffer.allocate((3 + servers.size() + 2 * newNonces.size()) * Long.BYTES);
+        var content = ByteBuffer.allocate((HEAD_VALUES + servers.size() + 2 * newNonces.size()) * Long.BYTES);
         content.putLong(identity.clusterId()).putLong(identity.serverId()).putLong(servers.size());
         servers.forEach(content::putLong);
         newNonces.forEach((server, nonce) -> content.putLong(server).putLong(nonce));

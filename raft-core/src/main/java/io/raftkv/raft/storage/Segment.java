@@ -107,7 +107,7 @@ final class Segment implements AutoCloseable {
             if (values == null || values[2] != firstIndex) {
                 throw damage(where, 0, firstIndex, "the file exists, so its header had been fsynced");
             }
-            IdentityFile.requireSame(new Identity(values[0], values[1]), identity, where);
+            IdentityFile.requireOwner(values[0], values[1], identity, where);
             return new Segment(disk, file, header, firstIndex);
         } catch (IOException | RuntimeException e) {
             file.close();

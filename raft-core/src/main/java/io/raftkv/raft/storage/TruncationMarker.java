@@ -37,8 +37,12 @@ final class TruncationMarker {
         disk.forceDirectory(Segment.DIRECTORY);
     }
 
-    /** The index of the first entry to delete, {@link #NONE} if no truncation is in progress. */
-    static long read(Disk disk) throws IOException {
+    /**
+     * The index of the first entry to delete, {@link #NONE} if no truncation is in progress.
+     *
+     * @param snapshotIndex the last entry that a snapshot has replaced; no truncation reaches it
+     */
+    static long read(Disk disk, long snapshotIndex) throws IOException {
         if (!disk.exists(PATH)) {
             return NONE;
         }
@@ -48,7 +52,7 @@ final class TruncationMarker {
         }
         String where = "file " + PATH + " in data directory " + disk.describe();
         long[] values = CheckedBlock.values(block.flip(), FORMAT, 1, where);
-        if (values == null) {
+        if (values == null || values[0] <= snapshotIndex) {
             throw StorageException.lostData(
                     where + " is damaged, so the server cannot tell which entries were being deleted when it stopped");
         }

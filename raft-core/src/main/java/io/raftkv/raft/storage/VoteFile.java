@@ -130,7 +130,7 @@ final class VoteFile implements AutoCloseable {
         if (values == null) {
             return UNREADABLE;
         }
-        IdentityFile.requireSame(new Identity(values[0], values[1]), expected, where);
+        IdentityFile.requireOwner(values[0], values[1], expected, where);
         return new Vote(values[2], values[3], values[4]);
     }
 }
