@@ -237,8 +237,12 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
             client.answered = in.readLong();
             for (int results = in.readInt(); results > 0; results--) {
                 long number = in.readLong();
-                byte[] result = new byte[in.readInt()];
-                in.readFully(result);
+                int length = in.readInt();
+                byte[] result = rest.readNBytes(Math.max(0, length)); // allocates only for bytes that exist
+                if (result.length != length) {
+                    throw new IOException(
+                            "a result of session " + session + " has " + result.length + " bytes, not " + length);
+                }
                 remember(client, number, result);
             }
             clients.put(session, client);

@@ -200,7 +200,11 @@ public record Checkpoint(Disk disk, long index, List<Item> items) {
         var target = new NioDisk(live); // refuses a path that leads out of it
         for (int i = 1; i < items.size(); i++) {
             Item item = items.get(i);
-            Files.createDirectories(target.resolve(item.path() + "/.."));
+            try {
+                Files.createDirectories(target.resolve(item.path() + "/.."));
+            } catch (IllegalArgumentException e) {
+                throw new IOException("file " + i + " of the checkpoint has an invalid path: " + e.getMessage(), e);
+            }
             DiskFiles.copy(disk, nameOf(i), target, item.path(), item.isImmutable());
         }
     }
