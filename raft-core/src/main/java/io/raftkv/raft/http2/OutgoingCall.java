@@ -8,6 +8,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import java.io.InputStream;
@@ -135,18 +137,26 @@ final class OutgoingCall<Q, A> extends ClientCall<Q, A> {
         }
 
         @Override
-        void onHeaders(Http2Headers headers, boolean isLast) {
+        void onHeaders(Http2Headers headers, boolean isLast) throws Http2Exception {
             var code = headers.status();
             if (code != null && !AsciiString.contentEquals("200", code)) {
                 onBroken(Status.UNAVAILABLE.withDescription("the server answered with the HTTP status " + code));
             } else if (isLast) {
-                trailers = HeaderBlocks.metadata(headers);
+                trailers = metadata(headers);
                 var status = HeaderBlocks.status(trailers);
                 if (!status.isOk()) {
                     close(status, trailers);
                 }
             } else {
-                requireNonNull(listener).onHeaders(HeaderBlocks.metadata(headers));
+                requireNonNull(listener).onHeaders(metadata(headers));
+            }
+        }
+
+        private Metadata metadata(Http2Headers headers) throws Http2Exception {
+            try {
+                return HeaderBlocks.metadata(headers);
+            } catch (IllegalArgumentException malformed) {
+                throw Http2Exception.streamError(id(), Http2Error.PROTOCOL_ERROR, malformed, "a header is malformed");
             }
         }
 

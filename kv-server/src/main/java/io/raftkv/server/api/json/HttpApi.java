@@ -38,10 +38,11 @@ public record HttpApi(HttpEndpoints pages, @Nullable JsonMethods methods, int ma
     /** Answers a request on a connection with HTTP/2. */
     public ServerStreams.Request http2(
             Http2Headers headers, ServerStreams.Response response, Channel connection, MemoryAccount account) {
-        var request = new DefaultHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.GET, headers.path().toString(), new DefaultHttpHeaders());
+        var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         try {
-            request.setMethod(HttpMethod.valueOf(headers.method().toString()));
+            var method = HttpMethod.valueOf(headers.method().toString());
+            request = new DefaultHttpRequest(
+                    HttpVersion.HTTP_1_1, method, headers.path().toString(), new DefaultHttpHeaders());
             for (var header : headers) {
                 if (!Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(header.getKey())) {
                     request.headers().add(header.getKey(), header.getValue());
