@@ -1,6 +1,7 @@
 package io.raftkv.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.sim.Damage;
 import io.raftkv.server.config.ConfigFile;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DamagedConfigFileTest {
     private static final String WHOLE = """
@@ -27,6 +30,14 @@ class DamagedConfigFileTest {
 
     @TempDir
     Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name: !!int []", "name: !!int x", "name: ._", "? [&a [*a]]\n: 1"})
+    void valueThatYamlCannotConstructIsRefused(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("raft-kv.yml"), text);
+
+        assertThatThrownBy(() -> ConfigFile.read(file)).isInstanceOf(StartRefusedException.class).hasMessageContaining("not valid YAML");
+    }
 
     @Test
     void anyTextIsReadOrRefused() {

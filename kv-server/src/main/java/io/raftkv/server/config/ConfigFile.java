@@ -129,6 +129,7 @@ public final class ConfigFile {
         try {
             var options = new LoaderOptions();
             options.setWarnOnDuplicateKeys(false); // the last one counts, as on the command line
+            options.setWrappedToRootException(true); // a value that does not fit its tag causes other exceptions
             var documents = new ArrayList<@Nullable Object>();
             new Yaml(new SettingConstructor(options)).loadAll(text).forEach(documents::add);
             documents.removeIf(Objects::isNull); // templates leave empty ones
@@ -136,6 +137,8 @@ public final class ConfigFile {
                 throw refused(" has more than one document: remove the line --- between them", null);
             }
             return documents.isEmpty() ? null : documents.getFirst();
+        } catch (StackOverflowError endless) {
+            throw refused(" is not valid YAML: a key contains itself through an alias", null);
         } catch (YAMLException malformed) {
             var lines = String.valueOf(malformed.getMessage()).strip().replaceAll("\\s*\\R\\s*", "; ");
             throw refused(" is not valid YAML: " + lines, malformed);

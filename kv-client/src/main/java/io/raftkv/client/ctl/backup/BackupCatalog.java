@@ -123,6 +123,7 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
     public static BackupCatalog readFrom(Path backup) throws IOException {
         var options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);
+        options.setWrappedToRootException(true); // a value that does not fit its tag causes other exceptions
         try (var file = Files.newInputStream(backup.resolve(FILE))) {
             Object content = new Yaml(new SafeConstructor(options)).load(file);
             if (field(content, "format", Integer.class) != FORMAT) {
@@ -143,6 +144,8 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
                 throw new IllegalArgumentException("revision-floor must be between 0 and " + MAX_FLOOR);
             }
             return new BackupCatalog(entries, floor);
+        } catch (StackOverflowError endless) {
+            throw new IllegalArgumentException("not valid YAML: a key contains itself through an alias", endless);
         } catch (YAMLException malformed) {
             throw new IllegalArgumentException(
                     "not valid YAML: "
