@@ -37,7 +37,7 @@ public final class Nemeses {
     private static final long MILLION = 1_000_000;
 
     /** The number of clients among which a fault chooses. */
-    private static final int CLIENTS = 3;
+    static final int CLIENTS = 3;
 
     /**
      * The path prefixes of the files that can be damaged: segments of the log, the record of its snapshot, the vote,
@@ -181,7 +181,8 @@ public final class Nemeses {
                     "requests and answers take up to 3 s longer, so some arrive after the timeout",
                     (random, victims) ->
                             clientLinks(random, Duration.ofMillis(random.nextLong(50, 3_000)), random.nextInt(10))),
-            new ShortReigns());
+            new ShortReigns(),
+            new Learner());
 
     private static final List<Nemesis> OF_PROCESSES = List.of(
             badClients(Fault.BadClients.Kind.SLOW, "extra clients read and upload at 40 kB a second"),

@@ -124,7 +124,10 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
 
     /** Whether the nemesis counts as tested if this step hits a server. It must be a start, and not of size 0. */
     public boolean canStrike() {
-        return phase == Phase.START && !changesNothing();
+        // A partition says nothing about a learner that was never added.
+        return phase == Phase.START
+                && !changesNothing()
+                && (!nemesis.equals(Learner.NAME) || fault instanceof Fault.Members);
     }
 
     private boolean changesNothing() {

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.run;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.FaultAim;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
@@ -52,6 +53,9 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
     private static final Set<String> TIMED = Set.of("lease", "lock", "session", "stale-read");
 
     private static final int MAX_FAULTS = 4;
+
+    /** One in so many tests has a learner in addition to its faults. Tests of keyspaces have learners of their own. */
+    private static final int TESTS_PER_LEARNER = 4;
 
     /**
      * The answers of the store can be wrong in more ways than everything else. The workload {@code kv} would repeat a part of
@@ -105,15 +109,29 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
         int clients = random.nextInt(1, 13);
         int rate = 5 << random.nextInt(7); // some bugs show only if no other request follows soon
         long seconds = random.nextLong(10, 30);
+        String faults = nemesis != null
+                ? nemesis
+                : fitting(drawnNemesis, nodes) + (random.nextInt(TESTS_PER_LEARNER) == 0 ? "+" + FaultAim.LEARNER : "");
+        var aim = new FaultAim(Nemeses.names(faults));
+        nodes = aim.kinds().stream().mapToInt(FaultAim::fewestServers).reduce(nodes, Math::max);
+        int fewestClients = chosenWorkload.equals("stale-read") ? 2 : 1; // its first client only writes
         return new TestSpec(
                 chosenWorkload,
-                nemesis == null ? drawnNemesis : nemesis,
+                faults,
                 nodes,
-                clients,
+                Math.max(clients, Math.max(fewestClients, aim.fewestClients(nodes))),
                 rate,
-                Duration.ofSeconds(seconds),
+                aim.warmUp().plusSeconds(seconds),
                 seed,
                 Conditions.DRAWN);
+    }
+
+    /** Leaves out the faults that need more servers, unless all do. */
+    private static String fitting(String faults, int nodes) {
+        String left = Nemeses.names(faults).stream()
+                .filter(kind -> FaultAim.fewestServers(kind) <= nodes)
+                .collect(Collectors.joining("+"));
+        return left.isEmpty() ? faults : left;
     }
 
     /** The workloads that some test can have. */
@@ -137,6 +155,7 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
                         workloads().contains(KeyspacesWorkload.NAME) ? Nemeses.ofKeyspaces().stream() : Stream.of())
                 .map(Nemesis::name)
                 .filter(name -> !name.equals(DEADLY))
+                .filter(name -> !name.equals(FaultAim.LEARNER) || !KeyspacesWorkload.NAME.equals(workload))
                 .toList();
     }
 
@@ -171,6 +190,7 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
             int weight = isOften ? WEIGHT : 1;
             names.addAll(Collections.nCopies(nemesis.name().equals(DEADLY) ? 0 : weight, nemesis.name()));
         }
+        names.remove(FaultAim.LEARNER);
         Collections.shuffle(names, random);
         return names.stream()
                 .distinct()

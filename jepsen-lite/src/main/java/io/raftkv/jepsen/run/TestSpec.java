@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.run;
 
 import io.raftkv.common.ShellWords;
+import io.raftkv.jepsen.nemesis.FaultAim;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -198,12 +199,13 @@ public record TestSpec(
      */
     public Schedule schedule() {
         var schedule = Schedule.NONE;
+        var aim = new FaultAim(Nemeses.names(nemesis));
         for (Nemesis one : Nemeses.parse(nemesis)) {
             var random = new SplittableRandom(seed * 31 + one.name().hashCode());
             schedule = schedule.and(
-                    conditions == Conditions.DRAWN
-                            ? drawnFaults(one, random)
-                            : program == null ? one.schedule(random, nodes, time) : faultsOf(program, one, random));
+                    conditions == Conditions.DRAWN && !one.name().equals(FaultAim.LEARNER) // its cuts must outlast an election
+                            ? drawnFaults(one, random, aim)
+                            : program == null ? one.schedule(random, aim.targets(one, nodes), time) : faultsOf(program, one, random));
         }
         return program == null ? schedule : schedule.stretchedBy(1).withoutMoments();
     }
@@ -260,14 +262,16 @@ public record TestSpec(
                         new Step(to, nemesis.name(), Step.Phase.END, new Fault.HealNetwork()))));
     }
 
-    private Schedule drawnFaults(Nemesis nemesis, RandomGenerator random) {
+    private Schedule drawnFaults(Nemesis nemesis, RandomGenerator random, FaultAim aim) {
         int pace = random.nextInt(1, FASTEST + 1);
-        boolean waitsForSetup = workload.equals(KeyspacesWorkload.NAME)
-                && new SplittableRandom(~seed).nextInt(TESTS_PER_DISTURBED_SETUP) > 0;
-        return nemesis.schedule(random, nodes, time.multipliedBy(pace).plus(BEYOND_THE_END))
-                .fasterBy(pace)
-                .laterBy(waitsForSetup ? SETUP_OF_KEYSPACES : Duration.ZERO)
-                .until(time);
+        int targets = aim.targets(nemesis, nodes);
+        Schedule faults = nemesis.schedule(random, targets, time.multipliedBy(pace).plus(BEYOND_THE_END))
+                .fasterBy(pace);
+        if (workload.equals(KeyspacesWorkload.NAME)) { // its servers postpone a fault that would miss
+            boolean waitsForSetup = new SplittableRandom(~seed).nextInt(TESTS_PER_DISTURBED_SETUP) > 0;
+            return faults.laterBy(waitsForSetup ? SETUP_OF_KEYSPACES : Duration.ZERO).until(time);
+        }
+        return (program == null ? aim.aim(faults, targets) : faults).until(time);
     }
 
     /** The command line that repeats the test in a world. */

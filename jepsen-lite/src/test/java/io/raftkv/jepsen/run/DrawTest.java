@@ -37,6 +37,34 @@ class DrawTest {
     }
 
     @Test
+    void everyFaultMeetsALearnerInAFairShareOfItsTests() {
+        var tests = LongStream.range(0, 4_000)
+                .mapToObj(seed -> Nemeses.names(new Draw("bank", null).test(seed).nemesis()))
+                .toList();
+        for (String kind : new Draw("bank", null).kinds()) {
+            var withKind = tests.stream().filter(kinds -> kinds.contains(kind)).toList();
+            assertThat(withKind).as(kind).filteredOn(kinds -> kinds.contains("learner")).hasSizeGreaterThan(withKind.size() / 8);
+        }
+    }
+
+    @Test
+    void otherFaultsHitTheLearnerToo() {
+        assertThat(TestSpec.of("bank", "rolling-restart+learner", 1).schedule().toString()).contains("kill S4");
+    }
+
+    @Test
+    void clusterIsLargeEnoughForItsFaults() {
+        assertThat(LongStream.range(0, 100).mapToObj(new Draw("bank", "bridge+client-partition")::test))
+                .allMatch(test -> test.nodes() >= 3 && test.clients() >= 3);
+    }
+
+    @Test
+    void faultThatNeedsALeaderComesBeforeTheFirstOutage() {
+        assertThat(LongStream.range(0, 100).mapToObj(new Draw("bank", "kill-all+membership")::test))
+                .allMatch(test -> test.schedule().steps().getFirst().nemesis().equals("membership"));
+    }
+
+    @Test
     void whatIsGivenIsNotDrawn() {
         var draw = new Draw("bank", "kill+pause");
 

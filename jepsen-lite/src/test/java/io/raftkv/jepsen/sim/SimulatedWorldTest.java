@@ -10,6 +10,9 @@ import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Workloads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,6 +64,11 @@ class SimulatedWorldTest {
         }
     }
 
+    private static TestResult runWith(TestSpec spec, String schedule) throws IOException {
+        String text = Files.readString(Path.of("src/test/resources/io/raftkv/jepsen/sim", schedule));
+        return SimulatedWorld.run(spec, Schedule.parse(text), Build.CORRECT);
+    }
+
     private static boolean hasTurn(Workloads.Entry workload, String nemesis) {
         int turn = Workloads.all().indexOf(workload) + nemeses().toList().indexOf(nemesis);
         return turn % Workloads.all().size() == 0;
@@ -83,20 +91,20 @@ class SimulatedWorldTest {
 
     /** A client has asked for progress, and its only watch is cancelled by a compaction before the answer comes. */
     @Test
-    void progressAfterTheEndOfAWatchSaysNothingAboutIt() {
+    void progressAfterTheEndOfAWatchSaysNothingAboutIt() throws IOException {
         var spec = new TestSpec(
                         "watch", "partition-one+majorities-ring+compact", 4, 8, 160, Duration.ofSeconds(28), 6352)
                 .conditions(Conditions.DRAWN);
-        assertThat(SimulatedWorld.run(spec).isGood()).isTrue();
+        assertThat(runWith(spec, "late-progress.txt").isGood()).isTrue();
     }
 
     /** The removal of another server begins only then, and needs the one that stays away. */
     @Test
-    void lateChangeOfMembersMayNeedTheServerThatStaysAway() {
+    void lateChangeOfMembersMayNeedTheServerThatStaysAway() throws IOException {
         var spec = new TestSpec(
                         "session", "pause+late-messages+membership-many", 3, 10, 20, Duration.ofSeconds(10), 6710)
                 .conditions(Conditions.DRAWN);
-        assertThat(SimulatedWorld.run(spec).findings())
+        assertThat(runWith(spec, "late-removal.txt").findings())
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@code before}, one revision earlier.
  *
  * <p>Times are those of the history. A server's clock may run up to 20 % too fast, and each clock fault may shorten a
- * lease by {@link #LOST_PER_CLOCK_FAULT}. The names of these faults in the history must start with {@code clock-}.
+ * lease by {@link #LOST_PER_CLOCK_FAULT}. In the history, the names or steps of these faults must start with {@code clock-}.
  * Leases must end only after {@code heal}, because they cannot end while there is no leader.
  *
  * @param keys the number of keys of each lease
@@ -272,21 +273,24 @@ public record LeaseChecker(int keys) implements Checker {
         return endOf(end) < renewed + shortest - clockFaults * LOST_PER_CLOCK_FAULT.toNanos();
     }
 
-    /** Any member may answer, and a fault of its clock may have begun long ago. So all must have been healed. */
+    /** Any member may answer, and a fault of its clock may have begun long ago. So each nemesis must have healed its own. */
     private static boolean wereClocksRight(Operation from, Operation to, History history) {
         long settled = from.invocation().timeNanos()
                 - Duration.ofSeconds(COARSE_SECONDS).toNanos();
         return history.events().stream()
                 .filter(event -> isOfClock(event) && event.timeNanos() <= endOf(to))
-                .reduce((earlier, later) -> later)
-                .map(last -> last.timeNanos() < settled
+                .collect(Collectors.toMap(Event::function, event -> event, (earlier, later) -> later))
+                .values()
+                .stream()
+                .allMatch(last -> last.timeNanos() < settled
                         && last.value() instanceof Map<?, ?> step
-                        && "heal-clock all".equals(step.get("fault")))
-                .orElse(true);
+                        && "heal-clock all".equals(step.get("fault")));
     }
 
     private static boolean isOfClock(Event event) {
-        return event.isNemesis() && event.function().startsWith("clock-");
+        return event.isNemesis() && (event.function().startsWith("clock-")
+                        || (event.value() instanceof Map<?, ?> step
+                                && String.valueOf(step.get("fault")).matches("(clock-|heal-clock ).*")));
     }
 
     private static Verdict.Invalid earlyEnd(End end, Lease lease) {
