@@ -58,7 +58,7 @@ final class ClusterScenarios {
     /** One run of so many has an outage, which takes longer than the other scenarios. */
     private static final int RUNS_PER_OUTAGE = 10;
 
-    /** Each of the last scenarios has one or two runs of so many. */
+    /** Each of the last scenarios has a few runs of so many. */
     private static final int RUNS_PER_LAST_SCENARIO = 12;
 
     /** Refusals that say something about the data, and are therefore answers. */
@@ -95,6 +95,7 @@ final class ClusterScenarios {
         long isolated = followers.removeFirst();
         tested.isolate(isolated);
         return staleAnswer(leader, isolated)
+                .or(() -> staleLearner(leader))
                 .or(() -> fatalRemoval(leader, isolated, followers))
                 .or(() -> snapshotInVain(leader, isolated));
     }
@@ -110,13 +111,47 @@ final class ClusterScenarios {
                     case 0 -> new MemberScenario(tested, random, /* asksLeader= */ false).run();
                     case 1 -> new CatchUpScenario(tested).run();
                     case 2, 3 -> new MemberScenario(tested, random, /* asksLeader= */ true).run();
+                    case 4, 5, 6, 7 -> secondCrash();
                     default -> Optional.empty();
                 });
+    }
+
+    /** The servers have worked since their recovery. Whatever that has left on their disks must survive a power loss of all. */
+    private Optional<String> secondCrash() {
+        if (cluster.ids().stream().anyMatch(cluster::isDiskToBlame)) {
+            return Optional.empty();
+        }
+        var written = tested.answerTo(tested.leader(), store -> store.put(Etcd.put(KEY, "4")));
+        cluster.trace().note(simulation.now(), "all servers lose power");
+        cluster.ids().forEach(cluster::crash);
+        cluster.ids().forEach(cluster::restart);
+        simulation.runUntil(() -> !cluster.leaders().isEmpty(), TIMEOUT);
+        return written.map(put -> put.getHeader().getRevision())
+                .flatMap(revision -> cluster.ids().stream()
+                        .filter(id -> id == tested.leader() || tested.followers().contains(id))
+                        .flatMap(id -> lostWrite(id, revision).stream())
+                        .findFirst());
+    }
+
+    private Optional<String> lostWrite(long server, long revision) {
+        return tested.answerTo(server, store -> store.range(Etcd.get(KEY)))
+                .map(read -> read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision())
+                .filter(found -> found != revision)
+                .map(found -> "after a power loss of all servers, S" + server + " has the key " + KEY + " from revision "
+                        + found + ", but its write was acknowledged with revision " + revision);
     }
 
     private Optional<Verdict> end(Optional<String> wrong) {
         tested.heal();
         return wrong.map(text -> new Verdict.Invalid(text, Set.of("wrong answer"), List.of()));
+    }
+
+    private Optional<String> staleLearner(long leader) {
+        Optional<Long> learner = cluster.ids().stream()
+                .filter(id -> cluster.isRunning(leader) && cluster.node(leader).raft().configuration().learners().contains(id))
+                .findFirst();
+        learner.ifPresent(tested::isolate);
+        return learner.flatMap(id -> staleAnswer(leader, id));
     }
 
     /** A server that is cut off must answer no request that has to see the latest write. */

@@ -1,10 +1,12 @@
 package io.raftkv.jepsen.selftest;
 
 import static io.raftkv.jepsen.sim.invariant.StoreContents.contents;
+import static io.raftkv.jepsen.sim.invariant.StoreContents.requireSame;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.sim.invariant.StoreContents;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
@@ -25,7 +27,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,12 +39,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tests what the simulation replaces with a {@link MemoryStore}: the stores on RocksDB, with real files. Each must answer like
  * a memory store that gets the same writes. After each procedure, and after each rename within it, the power fails on a copy of
- * the files. The copy must open with a state that the store has had since it last promised durability.
+ * the files. The copy must open with a state that the store has had since it last promised durability. After each
+ * kind of crash, the copy also works on and loses power again.
  */
 final class RocksScenario {
     private static final byte[] ALPHABET = {0, 1, 'a', (byte) 0xff};
     private static final long FREE_BYTES = 1L << 30;
     private static final long ID = 7;
+    private static final int ROUNDS = 2;
 
     /** Has the keys of {@link #ID}, and must not be affected by it. */
     private static final long NEIGHBOUR = 8;
@@ -74,13 +80,17 @@ final class RocksScenario {
     /** A snapshot that a crash must not lose, unless it has been installed; null for none. */
     private @Nullable SnapshotManifest received;
 
+    /** The kinds of crashes after which a copy has worked on; null in such a copy. */
+    private final @Nullable Set<String> continued;
+
     private int crashes;
 
-    private RocksScenario(RandomGenerator random, Path directory, boolean isShared) {
+    private RocksScenario(RandomGenerator random, Path directory, boolean isShared, @Nullable Set<String> continued) {
+        this.continued = continued;
         this.random = random;
         this.directory = directory;
         this.isShared = isShared;
-        this.disk = new WatchedDisk(directory.resolve("store"), this::losePower);
+        this.disk = new WatchedDisk(directory.resolve("store"), continued == null ? rename -> {} : this::losePower);
     }
 
     /** Carries out the scenario of a seed for both kinds of stores. */
@@ -97,7 +107,7 @@ final class RocksScenario {
             int crashes = 0;
             for (boolean isShared : List.of(false, true)) {
                 var scenario = new RocksScenario(
-                        new SplittableRandom(seed), temp.path().resolve("" + isShared), isShared);
+                        new SplittableRandom(seed), temp.path().resolve("" + isShared), isShared, new HashSet<>());
                 try {
                     scenario.goThroughAllProcedures();
                 } catch (AssertionError | StorageException | IllegalStateException | IllegalArgumentException wrong) {
@@ -121,7 +131,7 @@ final class RocksScenario {
                     ? new MemoryStore()
                     : opened.shared().store(NEIGHBOUR);
             var ofNeighbour = new MemoryStore();
-            for (int round = 1; round <= 2; round++) {
+            for (int round = 1; round <= ROUNDS; round++) {
                 write(neighbour, ofNeighbour, state -> {});
                 write(store, model, possible::add);
                 store.flush();
@@ -129,25 +139,22 @@ final class RocksScenario {
                 for (int count = 0; count < 50; count++) {
                     Space space = anySpace();
                     byte[] key = bytes();
-                    require(
-                            Arrays.equals(store.getDurable(space, key), model.get(space, key)),
-                            "a value does not count as durable after a flush");
+                    requireSame(entry(space, key, store.getDurable(space, key)), entry(space, key, model.get(space, key)), "a value does not count as durable after a flush");
                 }
                 write(store, model, possible::add);
                 install(store, round);
-                require(contents(neighbour).equals(contents(ofNeighbour)), "a snapshot has changed another store");
+                requireSame(contents(neighbour), contents(ofNeighbour), "a snapshot has changed another store");
             }
             write(store, model, possible::add);
             var unused = store.reclaim();
-            require(contents(store).equals(contents(model)), "reclaiming space has changed the data");
+            requireSame(contents(store), contents(model), "reclaiming space has changed the data");
             losePower("reclaiming space");
             neighbour.close();
             if (opened.shared() != null) {
                 opened.shared().delete(NEIGHBOUR);
-                require(
-                        contents(opened.shared().store(NEIGHBOUR)).isEmpty(),
+                requireSame(contents(opened.shared().store(NEIGHBOUR)), List.of(),
                         "a deleted store comes back with its data");
-                require(contents(store).equals(contents(model)), "the deletion of another store has changed the data");
+                requireSame(contents(store), contents(model), "the deletion of another store has changed the data");
             }
             write(store, model, possible::add);
         }
@@ -180,12 +187,10 @@ final class RocksScenario {
         try (ReadView old = store.view()) {
             store.install(
                     index,
-                    view -> require(
-                            contents(view).equals(contents(next)), "a snapshot has other data than its sender had"));
-            require(contents(old).equals(contents(model)), "a snapshot has changed a view that was open");
+                    view -> requireSame(contents(view), contents(next), "a snapshot has other data than its sender had"));
+            requireSame(contents(old), contents(model), "a snapshot has changed a view that was open");
             model = next;
-            require(
-                    contents(store).equals(contents(model)),
+            requireSame(contents(store), contents(model),
                     "it has other data than the snapshot that it has installed");
             promised("the installation of a snapshot");
         }
@@ -206,11 +211,11 @@ final class RocksScenario {
                     tested.commit();
                     right.commit();
                 }
-                require(contents(old).equals(before), "a transaction has changed a view that was open");
+                requireSame(contents(old), before, "a transaction has changed a view that was open");
             }
             try (ReadView tested = store.view();
                     ReadView right = twin.view()) {
-                require(contents(tested).equals(contents(right)), "it has other data than was committed");
+                requireSame(contents(tested), contents(right), "it has other data than was committed");
                 compareReads(tested, right);
                 states.accept(contents(right));
             }
@@ -231,8 +236,7 @@ final class RocksScenario {
     private void compareReads(ReadView tested, ReadView right) {
         Space space = anySpace();
         byte[] key = bytes();
-        require(
-                Arrays.equals(tested.get(space, key), right.get(space, key)),
+        requireSame(entry(space, key, tested.get(space, key)), entry(space, key, right.get(space, key)),
                 "a read returns another value than was written");
         try (Cursor one = tested.cursor(space);
                 Cursor other = right.cursor(space)) {
@@ -246,11 +250,7 @@ final class RocksScenario {
                     default -> Cursor::previous;
                 };
                 isOnEntry = move.test(other);
-                require(
-                        move.test(one) == isOnEntry
-                                && (!isOnEntry
-                                        || (Arrays.equals(one.key(), other.key())
-                                                && Arrays.equals(one.value(), other.value()))),
+                requireSame(move.test(one) ? entry(space, one.key(), one.value()) : List.of(), isOnEntry ? entry(space, other.key(), other.value()) : List.of(),
                         "a cursor moves to a wrong entry");
             }
         }
@@ -263,27 +263,48 @@ final class RocksScenario {
 
     private void losePower(String after) {
         for (boolean losesNames : disk.hasNewNames() ? List.of(false, true) : List.of(false)) {
-            Path copy = directory.resolve("copy" + crashes++);
+            var later = new RocksScenario(new SplittableRandom(random.nextLong()), directory.resolve("copy" + crashes++), isShared, null);
+            Path copy = later.directory.resolve("store");
             String crash = "if the power fails after " + after + ", ";
             try {
+                TempDirectory.delete(copy);
                 disk.copyAfterPowerLoss(copy, losesNames);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            try (Opened restarted = Opened.of(isShared, copy, NioDisk.open(copy))) {
-                require(
-                        possible.contains(contents(restarted.store())),
-                        crash + "it loses data that was durable, or has a state that never was");
-                if (received != null && !contents(restarted.store()).equals(possible.getLast())) {
-                    restarted.store().install(received.lastIncludedIndex(), view -> {});
-                    require(
-                            contents(restarted.store()).equals(possible.getLast()),
-                            crash + "it installs a damaged snapshot");
+            try (Opened restarted = Opened.of(isShared, copy, later.disk)) {
+                requireRecovered(restarted.store());
+                if (continued != null && continued.add(after.replaceAll("\\d+", "") + losesNames)) {
+                    crash += "and the store recovers and works on, ";
+                    later.workOn(restarted.store());
                 }
-            } catch (StorageException refused) {
-                throw new AssertionError(crash + refused.getMessage(), refused);
+            } catch (AssertionError | StorageException wrong) {
+                throw new AssertionError(crash + wrong.getMessage(), wrong);
             }
         }
+    }
+
+    private void requireRecovered(OrderedStore store) {
+        if (!possible.contains(contents(store))) {
+            requireSame(contents(store), possible.getFirst(), "it has neither its durable state nor a later one");
+        }
+        if (received != null && !contents(store).equals(possible.getLast())) {
+            store.install(received.lastIncludedIndex(), view -> {});
+            requireSame(contents(store), possible.getLast(), "it installs a damaged snapshot");
+        }
+    }
+
+    /** Uses a store that has just recovered, so that a file which the recovery has left behind shows its effect. */
+    private void workOn(OrderedStore store) {
+        model = StoreContents.copyOf(store);
+        write(store, model, possible::add);
+        store.flush();
+        promised("a flush");
+        install(store, ROUNDS + 1);
+        write(store, model, possible::add);
+        var unused = store.reclaim();
+        store.flush();
+        promised("a snapshot, reclaiming space and a flush");
     }
 
     private Space anySpace() {
@@ -299,9 +320,7 @@ final class RocksScenario {
         return bytes;
     }
 
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise);
-        }
+    private static List<String> entry(Space space, byte[] key, byte @Nullable [] value) {
+        return value == null ? List.of() : List.of(StoreContents.entry(space, key, value));
     }
 }

@@ -4,6 +4,7 @@ import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
+import io.raftkv.server.store.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -31,6 +32,32 @@ public final class StoreContents {
             }
         }
         return entries;
+    }
+
+    /** A store in memory with the same entries. */
+    public static OrderedStore copyOf(OrderedStore store) {
+        var copy = new MemoryStore();
+        try (ReadView view = store.view();
+                var transaction = copy.begin()) {
+            for (Space space : Space.values()) {
+                try (Cursor cursor = view.cursor(space)) {
+                    for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+                        transaction.put(space, cursor.key(), cursor.value());
+                    }
+                }
+            }
+            transaction.commit();
+        }
+        return copy;
+    }
+
+    /** Throws an {@link AssertionError} with the first entry that differs, if there is one. */
+    public static void requireSame(List<String> found, List<String> right, String otherwise) {
+        int place = Arrays.mismatch(found.toArray(), right.toArray());
+        if (place >= 0) {
+            throw new AssertionError(otherwise + ": expected " + (place < right.size() ? right.get(place) : "no entry")
+                    + ", but found " + (place < found.size() ? found.get(place) : "no entry"));
+        }
     }
 
     public static String entry(Space space, byte[] key, byte[] value) {

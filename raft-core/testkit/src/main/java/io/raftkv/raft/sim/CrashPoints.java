@@ -3,9 +3,11 @@ package io.raftkv.raft.sim;
 import io.raftkv.raft.core.LogPosition;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Crashes copies of a disk after each of its operations, and restarts a server on them. Random faults seldom hit the
  * microseconds between two steps of a procedure, so this class tries all of them. A restart is such a procedure, too: the
- * power fails again after each of its operations.
+ * power fails again after each of its operations. After each kind of recovery, the server also works on and crashes again,
+ * because a file that a recovery leaves behind does no harm before.
  */
 final class CrashPoints {
 
@@ -57,20 +60,27 @@ final class CrashPoints {
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{8,}|\\d+");
 
     private final Restart restart;
+    private final Consumer<SimulatedDisk> workOn;
     private final RandomGenerator random;
     private final ArrayDeque<String> latest = new ArrayDeque<>();
     private final Set<List<String>> steps = new LinkedHashSet<>();
+    
+    /** A kind of recovery is identified by the files that it finds and by its operations, without their numbers. */
+    private final Set<Set<String>> recoveries = new HashSet<>();
+
     private int restarts;
     private @Nullable String failure;
 
-    CrashPoints(SimulatedDisk disk, Restart restart, RandomGenerator random) {
+    /** {@code workOn} starts a server on a disk within its cluster, and throws an {@link AssertionError} if it loses data later. */
+    CrashPoints(SimulatedDisk disk, Restart restart, Consumer<SimulatedDisk> workOn, RandomGenerator random) {
+        this.workOn = workOn;
         this.restart = restart;
         this.random = random;
         disk.afterEachChange(operation -> crashAfter(operation, disk));
     }
 
     private void crashAfter(String operation, SimulatedDisk disk) {
-        latest.addLast(NUMBER.matcher(operation).replaceAll("N"));
+        latest.addLast(withoutNumbers(operation));
         if (latest.size() > CONTEXT + 1) {
             latest.removeFirst();
         }
@@ -83,20 +93,36 @@ final class CrashPoints {
         }
         Crash followed = Crash.values()[random.nextInt(Crash.values().length)];
         for (Crash crash : Crash.values()) {
-            String story = storyOf(crash, operation);
-            SimulatedDisk left = crash.hit(disk);
-            if (crash == followed) {
-                left.afterEachChange(next -> {
-                    var unused = restart(
-                            left.afterRandomPowerLoss(),
-                            story + ", and loses power during its restart after '" + next + "'");
-                });
+            recover(crash.hit(disk), crash, storyOf(crash, operation), crash == followed);
+        }
+    }
+
+    private void recover(SimulatedDisk left, Crash crash, String story, boolean isInterrupted) {
+        SimulatedDisk untouched = left.afterKill();
+        var kind = new HashSet<String>();
+        left.paths().forEach(path -> kind.add(withoutNumbers(path)));
+        left.afterEachChange(next -> {
+            kind.add(withoutNumbers(next));
+            if (isInterrupted) {
+                var unused = restart(
+                        left.afterRandomPowerLoss(), story + ", and loses power during its restart after '" + next + "'");
             }
-            LogPosition found = restart(left, story);
-            if (crash == Crash.KILL && found != null) {
-                requireDurable(found, left, story + ", restarts and then loses power");
+        });
+        LogPosition found = restart(left, story);
+        if (crash == Crash.KILL && found != null) {
+            requireDurable(found, left, story + ", restarts and then loses power");
+        }
+        if (failure == null && recoveries.add(kind)) {
+            try {
+                workOn.accept(untouched);
+            } catch (AssertionError | RuntimeException harm) {
+                failure = story + ", restarts and works on, " + harm.getMessage();
             }
         }
+    }
+
+    private static String withoutNumbers(String text) {
+        return NUMBER.matcher(text).replaceAll("N");
     }
 
     private static String storyOf(Crash crash, String operation) {

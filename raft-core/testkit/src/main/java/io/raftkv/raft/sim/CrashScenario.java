@@ -13,15 +13,15 @@ import io.raftkv.raft.transport.Freight;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +59,7 @@ public final class CrashScenario {
     private final SimulatedNetwork network;
     private final RandomGenerator random;
     private final SimulatedDisk disk;
+    private final Map<Long, SimulatedDisk> disks = new TreeMap<>();
     private final Map<Long, ListServer> servers = new TreeMap<>();
 
     /** The numbers of all commands that any server has applied, by their index. */
@@ -69,12 +70,16 @@ public final class CrashScenario {
     private long term;
     private long votedFor;
 
-    private CrashScenario(long seed, boolean isHosted) {
+    private int continuations;
+
+    /** {@code found} has the disks that are not empty. */
+    private CrashScenario(long seed, boolean isHosted, Map<Long, SimulatedDisk> found) {
         this.isHosted = isHosted;
         this.simulation = new Simulation(seed);
         this.network = new SimulatedNetwork(simulation, new Trace(0));
         this.random = simulation.random("crash drill");
-        this.disk = new SimulatedDisk("disk", simulation.random("disk"));
+        ListServer.IDS.forEach(id -> disks.put(id, found.getOrDefault(id, new SimulatedDisk("disk", simulation.random("disk")))));
+        this.disk = Objects.requireNonNull(disks.get(WATCHED));
         network.observe((parcel, arrival) -> noteMessage(parcel));
     }
 
@@ -84,8 +89,8 @@ public final class CrashScenario {
      * @param isHosted whether the servers run on a {@code RaftHost}, with a journal
      */
     public static Result run(long seed, boolean isHosted) {
-        var scenario = new CrashScenario(seed, isHosted);
-        var points = new CrashPoints(scenario.disk, scenario::restartOn, scenario.simulation.random("crashes"));
+        var scenario = new CrashScenario(seed, isHosted, Map.of());
+        var points = new CrashPoints(scenario.disk, scenario::restartOn, scenario::workOn, scenario.simulation.random("crashes"));
         String stopped = scenario.goThroughAllProcedures();
         return new Result(
                 points.steps().stream().map(List::getLast).collect(Collectors.toCollection(TreeSet::new)),
@@ -95,7 +100,7 @@ public final class CrashScenario {
 
     /** Returns what has gone wrong even without a crash, or null. */
     private @Nullable String goThroughAllProcedures() {
-        ListServer.IDS.forEach(id -> start(id, id == WATCHED ? disk : new SimulatedDisk("disk", random)));
+        disks.forEach(this::start);
         lead(2);
         write(2, 50);
         lead(WATCHED);
@@ -126,11 +131,42 @@ public final class CrashScenario {
         if (applied.size() < FEWEST_COMMITTED) {
             return "a cluster with a connected majority has applied only " + applied.size() + " commands";
         }
-        var read = server(WATCHED).node().query(server(WATCHED)::numbers);
-        simulation.runUntil(read::isDone, TIMEOUT);
-        return read.state() == Future.State.SUCCESS && read.resultNow().equals(List.copyOf(applied.values()))
-                ? null
-                : "after a truncation, a snapshot and a restart, a server " + whyNot(read);
+        return wrongAnswer().map(wrong -> "after a truncation, a snapshot and a restart, a server " + wrong).orElse(null);
+    }
+
+    /** Continues with a copy of the whole cluster, in which the watched server has this disk. */
+    private void workOn(SimulatedDisk left) {
+        var copies = new TreeMap<Long, SimulatedDisk>();
+        disks.forEach((id, own) -> copies.put(id, id == WATCHED ? left : own.afterKill()));
+        var later = new CrashScenario(simulation.seed() + ++continuations, isHosted, copies);
+        later.applied.putAll(applied);
+        later.workAndCrash();
+    }
+
+    /** Each procedure may remove what the recovery has left, so the power fails on a copy after each. */
+    private void workAndCrash() {
+        disks.forEach(this::start);
+        lead(3);
+        write(3, 100, 2);
+        losePowerAfter("new entries");
+        write(3, 100, ListServer.RETAINED_ENTRIES);
+        losePowerAfter("saving its state");
+        cutOff();
+        write(3, 100, 2 * ListServer.RETAINED_ENTRIES);
+        network.heal();
+        write(3, 100, 2);
+        losePowerAfter("a snapshot");
+    }
+
+    private void losePowerAfter(String procedure) {
+        wrongAnswer().ifPresent(wrong -> {
+            throw new AssertionError("then after " + procedure + " it " + wrong);
+        });
+        try {
+            var unused = restartOn(disk.afterPowerLoss());
+        } catch (AssertionError | RuntimeException lost) {
+            throw new AssertionError("and loses power after " + procedure + ", " + lost.getMessage(), lost);
+        }
     }
 
     /** Another group keeps filling the journal, so that an entry arrives during one checkpoint, and none during the next. */
@@ -150,12 +186,26 @@ public final class CrashScenario {
         disk.repair();
     }
 
-    private static String whyNot(CompletableFuture<?> read) {
+    /** Queries the watched server, which must have all commands that any server had applied before. */
+    private Optional<String> wrongAnswer() {
+        int before = applied.size();
+        var read = server(WATCHED).node().query(server(WATCHED)::numbers);
+        simulation.runUntil(read::isDone, TIMEOUT);
         return switch (read.state()) {
-            case SUCCESS -> "answers a query with other commands than the cluster has applied";
-            case FAILED -> "refuses a query: " + read.exceptionNow().getMessage();
-            case RUNNING, CANCELLED -> "does not answer a query";
+            case SUCCESS -> difference(read.resultNow(), Math.max(before, read.resultNow().size()))
+                    .map(wrong -> "answers a query with " + wrong);
+            case FAILED -> Optional.of("refuses a query: " + read.exceptionNow().getMessage());
+            case RUNNING, CANCELLED -> Optional.of("does not answer a query within " + TIMEOUT.toSeconds() + " s");
         };
+    }
+
+    /** Compares a state with the first {@code count} commands that the cluster has applied. */
+    private Optional<String> difference(List<Long> state, int count) {
+        Object[] right = applied.values().stream().limit(count).toArray();
+        int same = Arrays.mismatch(state.toArray(), right);
+        return same < 0
+                ? Optional.empty()
+                : Optional.of(state.size() + " commands where " + right.length + " are expected, and only the first " + same + " agree");
     }
 
     private void start(long id, SimulatedDisk itsDisk) {
@@ -258,12 +308,13 @@ public final class CrashScenario {
         Raft found = restarted.node().raft();
         if (found.currentTerm() < term
                 || (found.currentTerm() == term && votedFor != 0 && found.votedFor() != votedFor)) {
-            throw new AssertionError("it has forgotten its term or its vote of term " + term);
+            throw new AssertionError("it has term " + found.currentTerm() + " and vote " + found.votedFor()
+ + ", although it had announced term " + term + " and vote " + votedFor);
         }
         long index = restarted.stateMachine().appliedIndex();
-        if (!restarted.numbers().equals(List.copyOf(applied.headMap(index + 1).values()))) {
-            throw new AssertionError("its state is not that of entry " + index + ", as it says");
-        }
+        difference(restarted.numbers(), applied.headMap(index + 1).size()).ifPresent(wrong -> {
+            throw new AssertionError("its state at entry " + index + " has " + wrong);
+        });
         if (!applied.subMap(index + 1, Math.max(index + 1, found.log().firstIndex()))
                 .isEmpty()) {
             throw new AssertionError("its state ends at entry " + index + ", but its log begins at "
