@@ -80,7 +80,7 @@ record WriteScenario(ClientScenario scenario) {
     }
 
     private void judge(Kind kind, String key, Script script, CompletableFuture<?> result) {
-        String write = "the write of " + key + " (connections: " + script + ")";
+        String write = "the write of " + key + " (" + kind + "; connections: " + script + ")";
         long times = scenario.stored(key).map(pair -> pair.getVersion()).orElse(0L);
         scenario.require(times <= 1, () -> write + " was applied " + times + " times");
         switch (result.state()) {

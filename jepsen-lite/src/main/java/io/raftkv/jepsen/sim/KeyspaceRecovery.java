@@ -75,6 +75,16 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 : Optional.empty();
     }
 
+    /** Says where a keyspace is led. A machine also answers "no leader" if it forwards a request to the wrong machines. */
+    String whyUnserved(Keyspace keyspace) {
+        var replicas = replicasOf(keyspace);
+        return leaderAmong(replicas)
+                .map(leader -> keyspace.replica(leader.self()))
+                .map(leader -> ", but " + nameOf(keyspace) + " has a leader on S" + leader.machine() + " and replicas on "
+                        + replicas.keySet().stream().map(id -> "S" + id).toList() + ", so the route to them may be stale")
+                .orElse(", and no replica of " + nameOf(keyspace) + " leads");
+    }
+
     /** The keyspaces that must recover. */
     private Stream<Keyspace> keyspaces() {
         return servers.catalog().keyspaces().stream()
@@ -143,7 +153,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 return flaw("behind", there + " that does not run");
             }
             if (store.node().status().appliedIndex() != leader.lastLogIndex()) {
-                return flaw("behind", there + " that has not applied the log of the leader");
+                return flaw("behind", there + " that has applied " + store.node().status().appliedIndex() + " of the leader's " + leader.lastLogIndex() + " entries");
             }
         }
         return Optional.empty();

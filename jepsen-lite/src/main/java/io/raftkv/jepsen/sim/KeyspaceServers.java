@@ -12,6 +12,7 @@ import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
@@ -229,15 +230,31 @@ final class KeyspaceServers implements Servers<Attempt> {
                 .orElse(routed);
     }
 
-    /** Uses the watches, leases, locks and sessions of one keyspace, whether this server has a replica of it or not. */
+    /** Reads from every keyspace, and uses the watches, leases, locks and sessions of one keyspace, whether this server has a replica of it or not. */
     @Override
     public CompletableFuture<?> checkUp(long server) {
         if (recovered.isEmpty()) {
             return probe(server);
         }
+        CompletableFuture<?> reached = probe(server);
+        for (String label : recovered) {
+            Store store = store(server, label);
+            reached = reached.thenCompose(done -> store.range(Etcd.get("route"))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new IllegalStateException(
+                            "a read fails with '" + RaftNode.causeOf(failure).getMessage() + "'" + whyUnserved(label)))));
+        }
         Store store = store(server, recovered.get((int) (server % recovered.size())));
-        return probe(server)
-                .thenCompose(done -> new SmokeCheck(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
+        return reached.thenCompose(done -> new SmokeCheck(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
+    }
+
+    @Override
+    public String whyUnserved(Attempt operation) {
+        return whyUnserved(KeyspacesWorkload.labelOf(operation));
+    }
+
+    private String whyUnserved(String label) {
+        Keyspace keyspace = catalog.keyspace(groupsByLabel.getOrDefault(label, 0L));
+        return keyspace == null ? "" : new KeyspaceRecovery(simulation, this, BooleanSupplier::getAsBoolean).whyUnserved(keyspace);
     }
 
     @Override

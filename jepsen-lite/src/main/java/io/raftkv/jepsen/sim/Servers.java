@@ -33,6 +33,11 @@ interface Servers<A extends Invocation> {
     /** Sends an operation to a running server. Failures are those of {@link io.raftkv.jepsen.workload.Store}. */
     CompletableFuture<Answer> ask(long server, A operation);
 
+    /** An addition to the explanation of an operation that keeps failing after the faults; empty if there is none. */
+    default String whyUnserved(A operation) {
+        return "";
+    }
+
     /** Asks a running server for a write that changes nothing, if it knows one, and then for a read. */
     CompletableFuture<?> probe(long server);
 

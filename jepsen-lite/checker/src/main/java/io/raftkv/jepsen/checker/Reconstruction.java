@@ -13,6 +13,7 @@ import io.raftkv.jepsen.checker.etcd.Repetitions;
 import io.raftkv.jepsen.checker.etcd.Revisions;
 import io.raftkv.jepsen.checker.etcd.Unnumbered;
 import io.raftkv.jepsen.checker.etcd.WatchedEvents;
+import io.raftkv.jepsen.checker.etcd.WrongOperation;
 import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.History;
@@ -252,6 +253,8 @@ final class Reconstruction {
                     if (result.store().revision() == revision) {
                         addStaleness(found, call, revision + 1);
                         addWrongAnswer(found, call, result, now);
+                    } else if (!call.hasWritten() && Difference.between(call.answer(), result.answer()) != null) {
+                        addWrongAnswer(found, call, result, now); // it should have written, as after a wrong comparison
                     } else {
                         found.add(() -> new Contradiction(
                                 "twice",
@@ -280,21 +283,8 @@ final class Reconstruction {
                 List<Supplier<Contradiction>> all, EtcdCall call, EtcdStore.Result right, PossibleStore store) {
             Difference difference = Difference.between(call.answer(), right.answer());
             if (difference != null) {
-                all.add(() -> wrongAnswer(call, difference, right, store));
+                all.add(() -> WrongOperation.explain(call, difference, right.answer(), store, revision));
             }
-        }
-
-        private Contradiction wrongAnswer(
-                EtcdCall call, Difference difference, EtcdStore.Result right, PossibleStore store) {
-            String key = difference.key() == null ? call.firstKey() : difference.key();
-            EtcdCall change = store.lastChangeOf(key);
-            return new Contradiction(
-                    difference.field(),
-                    call + " " + difference.text() + " at revision " + revision
-                            + (change == null ? "" : "; the last change of " + key + " was " + change),
-                    call,
-                    right.answer(),
-                    change);
         }
 
         /**

@@ -41,6 +41,27 @@ class StoreCheckerTest {
     }
 
     @Test
+    void wrongNestedComparisonIsBlamedOnItsOwnKey() throws UnsuitableEventException {
+        put("a", "x", 2);
+        put("b", "y", 3);
+        var holds = Map.of("key", "a", "version", 1L);
+        var nested = Map.of(
+                "compare", List.of(holds, Map.of("key", "b", "version", 7L)),
+                "failure", List.of(Map.of("requestPut", Map.of("key", "c"))));
+        var responses = List.of(Map.of("responseTxn", Map.of("succeeded", true)));
+        recorder.done(
+                1,
+                "Txn",
+                Map.of("compare", List.of(holds), "success", List.of(Map.of("requestTxn", nested))),
+                Map.of("revision", 3L, "succeeded", true, "responses", responses));
+
+        assertThat(invalid().explanation().lines().findFirst().orElseThrow())
+                .contains("succeeded true instead of false", "in operation 1", "version=7", "the last change of b")
+                .doesNotContain("key=a");
+        assertThat(invalid().events()).containsExactly(2, 3, 4, 5);
+    }
+
+    @Test
     void transactionIsToldWithAllOfTheBranchThatRan() throws UnsuitableEventException {
         var reads = IntStream.range(0, 20)
                 .mapToObj(number -> Map.of("requestRange", Map.of("key", "ran" + number)))

@@ -139,14 +139,15 @@ public final class SmokeCheck {
                 .thenCompose(read -> {
                     require(
                             read.getKvsCount() == 1 && read.getKvs(0).getLease() == lease,
-                            "a key that was just written with a lease is not there, or not with that lease");
+                            key + " was just written with lease " + lease + ", but "
+ + (read.getKvsCount() == 0 ? "is missing" : "has lease " + read.getKvs(0).getLease()));
                     return atOnce(() -> renew(lease));
                 })
                 .thenCompose(renewed -> lock(lease))
                 .thenCompose(locked -> newLease())
                 .thenCompose(other -> loseTurn(lease, other))
                 .thenCompose(done -> asked("get").range(Etcd.prefix(key)))
-                .thenAccept(read -> require(read.getCount() == 0, "keys are there although their lease was revoked"));
+                .thenAccept(read -> require(read.getCount() == 0, read.getCount() + " keys with the prefix " + key + " exist although their leases were revoked"));
     }
 
     /** Reads the key while a write creates or deletes it. The read must show what its revision has. */
@@ -200,8 +201,8 @@ public final class SmokeCheck {
         return asked("open a session").openSession().thenCompose(session -> {
             var ticket = new SessionTicket(session, 1, 0);
             return putInSession(ticket)
-                    .thenCompose(first -> putInSession(ticket).thenApply(first::equals))
-                    .thenAccept(once -> require(once, "a write that was repeated in its session was executed twice"));
+                    .thenCompose(first -> putInSession(ticket).thenAccept(second -> require(first.equals(second),
+ "a write that was repeated in its session was executed twice, at revisions " + first + " and " + second)));
         });
     }
 
@@ -241,7 +242,7 @@ public final class SmokeCheck {
     private CompletableFuture<?> requireCount(String prefix, int expected) {
         return asked("count many keys")
                 .range(Etcd.prefix(prefix).toBuilder().setCountOnly(true).build())
-                .thenAccept(read -> require(read.getCount() == expected, read.getCount() + " of " + expected));
+                .thenAccept(read -> require(read.getCount() == expected, "expected " + expected + " keys with the prefix " + prefix + ", but found " + read.getCount()));
     }
 
     /** The lease was granted at the beginning of the watch. */
@@ -251,7 +252,7 @@ public final class SmokeCheck {
                 .timeToLive(request)
                 .thenCompose(left -> revoke(lease).thenAccept(revoked -> {
                     if (left.getTTL() >= TTL_SECONDS) {
-                        throw new IllegalStateException("a lease still had its whole time after a while");
+                        throw new IllegalStateException("a lease of " + TTL_SECONDS + " s still had " + left.getTTL() + " s left after " + WATCH.toMillis() + " ms");
                     }
                 }));
     }

@@ -251,12 +251,6 @@ public record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answe
         return function().equals("Range") ? request.number(REVISION) : 0;
     }
 
-    /** The first key on which the answer depends; empty if there is none. */
-    public String firstKey() {
-        List<EtcdMessage> compares = request.messages("compare");
-        return (compares.isEmpty() ? request : compares.getFirst()).text("key");
-    }
-
     /** The place of the request in the history. */
     public long begin() {
         return operation.invokedAt();
