@@ -1,13 +1,13 @@
 package io.raftkv.jepsen.selftest;
 
+import static io.raftkv.jepsen.selftest.ScenarioCluster.PASSWORD;
+import static io.raftkv.jepsen.selftest.ScenarioCluster.USER;
+
 import io.grpc.MethodDescriptor;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
-import io.raftkv.client.proto.etcdserverpb.AuthEnableRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
-import io.raftkv.client.proto.etcdserverpb.AuthUserAddRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserChangePasswordRequest;
-import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.sim.Build;
@@ -49,8 +49,9 @@ final class ClientScenario {
 
     private static final Duration DELAY = Duration.ofNanos(300_000);
     private static final Duration LAG = Duration.ofMillis(200);
-    private static final String USER = "root";
-    private static final String PASSWORD = "drill";
+    
+    /** Constant delays keep messages in order, as on TCP. A proposal that is overtaken would wait for its timeout. */
+    static final LinkConditions IN_ORDER = LinkConditions.GOOD.withDelays(DELAY, DELAY);
 
     /**
      * The connections of one client.
@@ -87,7 +88,7 @@ final class ClientScenario {
      * With the small limits of other simulations, the follower that lags could fall behind by seconds and need snapshots. Requests
      * would then time out there, which would look like the library's fault.
      */
-    private static Build withUsualLimits(Build build) {
+    static Build withUsualLimits(Build build) {
         return new Build() {
             @Override
             public RaftNodeConfig configure(RaftNodeConfig small) {
@@ -103,8 +104,7 @@ final class ClientScenario {
         if (hasUsers) {
             enableAuthentication();
         }
-        // Constant delays keep messages in order, as on TCP. A proposal that is overtaken would wait for its timeout.
-        tested.cluster().network().setConditions(LinkConditions.GOOD.withDelays(DELAY, DELAY));
+        tested.cluster().network().setConditions(IN_ORDER);
         var lagging = new Link(tested.leader(), tested.followers().getFirst());
         tested.cluster().network().setConditions(lagging, LinkConditions.GOOD.withDelays(LAG, LAG));
         new WriteScenario(this).begin();
@@ -123,14 +123,7 @@ final class ClientScenario {
 
     private void enableAuthentication() {
         Rpc rpc = ScenarioCluster.rpcOf(store());
-        var user = AuthUserAddRequest.newBuilder().setName(USER).setPassword(PASSWORD);
-        var role = AuthUserGrantRoleRequest.newBuilder().setUser(USER).setRole(USER);
-        var done = rpc.ask(AuthGrpc.getUserAddMethod(), user.build())
-                .thenCompose(added -> rpc.ask(AuthGrpc.getUserGrantRoleMethod(), role.build()))
-                .thenCompose(
-                        granted -> rpc.ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
-        require(tested.await(done).isPresent(), () -> "authentication could not be enabled: " + done);
-        tested.simulation().runFor(Duration.ofSeconds(1));
+        tested.enableAuthentication().ifPresent(wrong::add);
         var change = AuthUserChangePasswordRequest.newBuilder().setName(USER).setPassword(PASSWORD);
         within(Duration.ofSeconds(3), () -> {
             var unused = rpc.ask(AuthGrpc.getUserChangePasswordMethod(), change.build());

@@ -18,7 +18,6 @@ import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedChange;
-import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Parcel;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedNetwork;
@@ -80,12 +79,8 @@ final class MemberScenario {
                 .map(added -> added.getMember().getID());
     }
 
-    /** This learner is added below the API, because a simulated machine cannot take the id that the service chooses. */
     private Optional<Long> promoteJoiningMember() {
-        cluster.add(JOINING_MEMBER);
-        var learner = new MembershipChange.Step.AddLearner(JOINING_MEMBER, SimulatedCluster.addressOf(JOINING_MEMBER));
-        var unused = tested.await(cluster.node(tested.leader()).changeMembers(MembershipChange.of(learner)));
-        tested.simulation().runFor(Duration.ofSeconds(1)); // to catch up
+        tested.addLearner(JOINING_MEMBER);
         var request = MemberPromoteRequest.newBuilder().setID(JOINING_MEMBER);
         return change(
                         ClusterGrpc.getMemberPromoteMethod(),
@@ -143,13 +138,20 @@ final class MemberScenario {
         }
         String made = "S" + asked + " reported " + method.getBareMethodName() + " as made, but ";
         if (!isMade.test(shown.apply(answer.get()))) {
-            wrong = made + "the members in its answer do not show the change";
-        } else if (tested.answerTo(leader, store -> list(ScenarioCluster.rpcOf(store)))
-                .filter(isMade.negate())
-                .isPresent()) {
-            wrong = made + "a later linearizable MemberList of S" + leader + " does not show the change";
+            wrong = made + "the members in its answer do not show the change: " + textOf(shown.apply(answer.get()));
+        } else {
+            wrong = tested.answerTo(leader, store -> list(ScenarioCluster.rpcOf(store)))
+                    .filter(isMade.negate())
+                    .map(members -> made + "a later linearizable MemberList of S" + leader + " does not show the change: " + textOf(members))
+                    .orElse(null);
         }
         return answer.filter(right -> wrong == null);
+    }
+
+    private static List<String> textOf(List<Member> members) {
+        return members.stream()
+                .map(member -> (member.getIsLearner() ? "learner S" : "voter S") + member.getID() + " at " + member.getPeerURLsList())
+                .toList();
     }
 
     /** Cuts off the leader before the change reaches it, or while it makes the change. */

@@ -1,5 +1,9 @@
 package io.raftkv.jepsen.selftest;
 
+import io.raftkv.client.proto.etcdserverpb.AuthEnableRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
+import io.raftkv.client.proto.etcdserverpb.AuthUserAddRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedRun;
@@ -10,6 +14,7 @@ import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
@@ -34,6 +39,9 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
 
     /** Longer than a server lets a request wait. */
     static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    static final String USER = "root";
+    static final String PASSWORD = "drill";
 
     private static final int WRITES_AT_ONCE = 10;
 
@@ -79,6 +87,28 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
     /** The gRPC services of a server, as {@link #answerTo} passes it. */
     static Rpc rpcOf(Store store) {
         return store.rpc().orElseThrow();
+    }
+
+    /** Adds {@link #USER}, and requires a login from now on. Returns the reason if that fails. */
+    Optional<String> enableAuthentication() {
+        Rpc rpc = rpcOf(servers.store(leader));
+        var user = AuthUserAddRequest.newBuilder().setName(USER).setPassword(PASSWORD);
+        var role = AuthUserGrantRoleRequest.newBuilder().setUser(USER).setRole(USER);
+        var done = rpc.ask(AuthGrpc.getUserAddMethod(), user.build())
+                .thenCompose(added -> rpc.ask(AuthGrpc.getUserGrantRoleMethod(), role.build()))
+                .thenCompose(
+                        granted -> rpc.ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
+        boolean isEnabled = await(done).isPresent();
+        simulation.runFor(Duration.ofSeconds(1));
+        return isEnabled ? Optional.empty() : Optional.of("S" + leader + " could not enable authentication: " + done);
+    }
+
+    /** Adds a learner below the API, because a simulated machine cannot take the id that the service chooses. */
+    void addLearner(long id) {
+        cluster().add(id);
+        var learner = new MembershipChange.Step.AddLearner(id, SimulatedCluster.addressOf(id));
+        var unused = await(cluster().node(leader).changeMembers(MembershipChange.of(learner)));
+        simulation.runFor(Duration.ofSeconds(1)); // to catch up
     }
 
     /** Restores all links, and sends the messages that were held. */

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.selftest;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sim.Build;
@@ -42,7 +43,7 @@ public final class SimulatedSelfTests implements ScenarioTests {
     private static Verdict run(SelfTest test, long seed, Build build) {
         return switch (test) {
             case CRASH_POINTS -> crashPoints(seed);
-            case CLIENT_LIBRARY -> ClientScenario.run(seed, build);
+            case CLIENT_LIBRARY -> Examination.both(ClientScenario.run(seed, build), FailoverScenario.run(seed, build));
             case ROCKSDB -> RocksScenario.run(seed);
             case ISOLATED_FOLLOWER ->
                 onNewCluster(seed, build, cluster -> new ClusterScenarios(cluster).isolatedFollower());

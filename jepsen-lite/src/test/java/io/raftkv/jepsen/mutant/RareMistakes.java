@@ -29,6 +29,31 @@ final class RareMistakes {
                                     "disk.delete(PATH);"))
                     .foundBy(502),
             Mutant.of(
+                            "recovery finishes a truncation, and leaves its marker behind",
+                            Trial.DRAWN,
+                            1,
+                            ofCore("storage.LogRecovery", "TruncationMarker.remove(disk);", ""))
+                    .foundBy(102),
+            Mutant.of(
+                            "a client stays with a server that has no leader",
+                            Trial.DRAWN,
+                            1,
+                            new Replacement(
+                                    "kv-client",
+                                    "io.raftkv.client.UnaryCall",
+                                    "if (verdict != Verdict.REFUSED ||",
+                                    "if (verdict == Verdict.UNKNOWN || !departure.isPossible() ||"))
+                    .foundBy(3),
+            Mutant.of(
+                    "a leader of three voters takes a learner's read for its confirmation",
+                    Trial.of("register", "learner"),
+                    10,
+                    ofCore(
+                            "core.ReadRounds",
+                            "raft.configuration().isMajority(server -> server == raft.self() || server == read.from())",
+                            "raft.configuration().voters().size() <= 3"))
+                    .foundBy(2),
+            Mutant.of(
                             "a retried write forgets the doubt about an earlier attempt",
                             Trial.DRAWN,
                             1,

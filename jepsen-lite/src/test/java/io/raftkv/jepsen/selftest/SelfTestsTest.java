@@ -27,6 +27,12 @@ class SelfTestsTest {
     }
 
     @Test
+    void clientsMeetElectionsAndServersWithoutALeaderAndFindTheMajority() {
+        assertThat(FailoverScenario.run(3, Build.CORRECT).explanation())
+                .matches("[1-9]\\d* clients began at a server without a leader, and [1-9]\\d* during an election");
+    }
+
+    @Test
     void theStoresOnRocksDbSurvivePowerLosses() {
         assertThat(RocksScenario.run(4)).isInstanceOf(Verdict.Valid.class);
     }
