@@ -1,4 +1,4 @@
-/** See {@link io.raftkv.jepsen.sequence.library.LibrarySequence}. */
+/** The sequence {@code library}: a service that embeds {@code RaftServer}, with its clients, sessions and leader jobs. */
 @Internal
 @NullMarked
 package io.raftkv.jepsen.sequence.library;
