@@ -12,8 +12,11 @@ import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
+import io.raftkv.raft.core.Refusal;
+import io.raftkv.raft.node.RaftException.ChangeRefused;
 import io.raftkv.raft.node.RaftException.Removed;
 import io.raftkv.raft.node.RaftException.TransferFailed;
+import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.service.RaftClient;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
@@ -35,6 +38,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
                 "partitions", this::partitions,
                 "deposed leader with learner", this::deposedLeader,
                 "bad links", this::badLinks,
+                "stalled and failed state", this::failedState,
                 "snapshot", this::snapshot,
                 "transfer", this::transfer,
                 "replace members", this::replaceMembers);
@@ -77,6 +81,10 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
         List<Member> roles = cluster.byRole();
         Member first = run.pick(List.of(roles.getFirst(), roles.getLast()));
         run.network().isolate(List.of(roles.getFirst().id, roles.getLast().id));
+        var timed =
+                cluster.model.write(first.toString(), command -> first.server.propose(command, Duration.ofMillis(300)));
+        VirtualTime.sleep(Duration.ofMillis(500));
+        requireEqual("whether a command with a timeout of 0.3 s has ended after 0.5 s", timed.isDone(), true);
         until(
                 first + " is cut off, but still knows a leader",
                 () -> first.status().leader() == 0);
@@ -97,6 +105,29 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
         run.network().reconnect(run.pick(all).id);
         pause();
         run.network().heal();
+    }
+
+    /** The stalled leader commits commands without answering them, so the client sends them again. */
+    private void failedState() {
+        Member leader = cluster.leader();
+        try (var direct = cluster.client(cluster.address(leader.id))) {
+            cluster.requireService("a client of " + leader, direct::propose, direct::query);
+            leader.stall(Duration.ofSeconds(3));
+            eventually(() -> {
+                RaftStatus status = succeed("the status", direct.status());
+                requireEqual("the status at a client", status, cluster.leader().status());
+            });
+            cluster.requireService("a client of the stalled " + leader, direct::propose, direct::query);
+        }
+        Member victim = run.pick(cluster.members());
+        victim.state.fault.set(() -> {
+            victim.state.ids.add(0); // a half-applied command, which must not be saved
+            throw new IllegalStateException("injected: the state fails");
+        });
+        var failure = victim.server.node().failure().toCompletableFuture();
+        until(victim + " still runs, although its state has thrown", failure::isCompletedExceptionally);
+        cluster.stop(victim);
+        cluster.start(victim.id);
     }
 
     private void snapshot() throws Exception {
@@ -138,6 +169,8 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
         String name = "the removed " + leaving;
         refuse("a command of " + name, Removed.class, leaving.server.propose(cluster.model.forbidden(name)));
         cluster.stop(leaving);
+        var refused = refuse("a repeated change", ChangeRefused.class, client.changeMembers(change));
+        requireEqual("the refusal of a repeated change", refused.refusal(), Refusal.IMPOSSIBLE_CHANGE);
         grow();
     }
 

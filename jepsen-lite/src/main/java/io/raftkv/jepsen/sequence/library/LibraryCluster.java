@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 /** Three voters and a learner. Four successive seeds combine TLS or none with a state on disk or in memory. */
 final class LibraryCluster {
 
+    static final int MAX_COMMAND_BYTES = 256 << 10;
     static final int RETAINED_ENTRIES = 20;
 
     final CommandOrder model = new CommandOrder();
@@ -85,7 +86,7 @@ final class LibraryCluster {
                 .configureRaft(raft -> raft.withTimers(Duration.ofSeconds(1), Duration.ofMillis(250)))
                 .configureRaft(raft -> raft.withRetainedEntries(RETAINED_ENTRIES))
                 .configureNode(node -> node.withRequests(node.maxPendingRequests(), Duration.ofSeconds(3)))
-                .configureNode(node -> node.withPersistEvery(persistEvery));
+                .configureNode(node -> node.withPersistEvery(persistEvery).withMaxCommandBytes(MAX_COMMAND_BYTES));
     }
 
     /** Creates a cluster with a new id, and starts its first server. */

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.sequence.library;
 
 import static io.raftkv.jepsen.sequence.ScenarioFailure.eventually;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 import static io.raftkv.jepsen.sequence.library.CommandOrder.SMALL;
 import static io.raftkv.jepsen.sequence.library.CommandOrder.check;
 import static io.raftkv.jepsen.sequence.library.LibraryCluster.succeed;
@@ -12,13 +13,16 @@ import io.raftkv.jepsen.sequence.library.CommandOrder.Call;
 import io.raftkv.raft.service.RaftClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 
 /**
- * Runs a replicated list through all {@link Faults} and a restore. Each fault meets
+ * Runs a replicated list through all {@link Faults} and {@link Limits}, a restore and a recovery. Each fault meets
  * concurrent requests, and lies between a lost answer and its retry. {@link CommandOrder} checks all answers.
  */
 public final class LibrarySequence {
@@ -40,14 +44,20 @@ public final class LibrarySequence {
     }
 
     private void runSteps() throws Exception {
+        var limits = new Limits(cluster, model);
         run.step("init", () -> cluster.create(builder -> builder.init(cluster.newState("the initial state"))));
+        run.step("limits of calls", limits::calls);
+        run.step("eviction by size", limits::evictBySize);
         try (var client = cluster.client(cluster.address(1))) {
             var faults = new Faults(run, cluster, client);
             run.step("join", () -> underLoad(client, faults::grow));
             var steps = new HashMap<>(faults.all());
             steps.replaceAll((name, fault) -> () -> underLoad(client, fault));
+            steps.put("different states", this::differentStates);
             run.shuffled(1, steps);
         }
+        run.step("recover", () -> beforeRetry(this::recover));
+        run.step("eviction by number", limits::evictByNumber);
         run.step("restore", () -> beforeRetry(this::restore));
         try (var client = cluster.client(cluster.address(1))) {
             var faults = new Faults(run, cluster, client);
@@ -65,9 +75,10 @@ public final class LibrarySequence {
         model.awaitAnswers();
         for (Member member : cluster.members()) {
             eventually(() -> cluster.requireService(member.toString(), member.server::propose, member.server::query));
+            eventually(() -> requireEqual("the backlog of " + member, member.meter("raft.sessions.pending.bytes"), 0L));
         }
         if (!cluster.hasTls() || run.chance(20)) { // each comparison needs new handshakes
-            requireComparison();
+            requireComparison(false);
         }
     }
 
@@ -94,7 +105,7 @@ public final class LibrarySequence {
         }
     }
 
-    private void requireComparison() {
+    private void requireComparison(boolean differ) {
         Member member = run.pick(cluster.members());
         eventually(() -> {
             var sums = succeed("compareStates", SequenceRun.inBackground(member.server::compareStates));
@@ -103,16 +114,43 @@ public final class LibrarySequence {
                     sums.checksums().size(),
                     cluster.members().size());
             requireEqual("the servers that " + member + " has not compared", sums.notCompared(), Set.of());
-            check(() -> requireEqual("whether states or sessions differ in " + sums, sums.differ(), false));
+            check(() -> requireEqual("whether states or sessions differ in " + sums, sums.differ(), differ));
         });
     }
 
+    private void differentStates() {
+        Member odd = run.pick(cluster.members());
+        odd.state.differs = true;
+        until(
+                "the leader has not noticed that " + odd + " differs",
+                () -> cluster.leader().meter("raft.state.differences") > 0);
+        requireComparison(true);
+        odd.state.differs = false;
+    }
+
+    /** One survivor is outdated. The other is the last leader, so the new cluster must have every command. */
+    private void recover() throws Exception {
+        Member outdated = run.pick(cluster.members());
+        cluster.kill(outdated);
+        session.write(3);
+        List<Member> rest = cluster.byRole();
+        for (Member member : rest.reversed()) {
+            cluster.kill(member);
+        }
+        Path[] survivors = {cluster.dataOf(outdated.id), cluster.dataOf(rest.getFirst().id)};
+        Collections.rotate(Arrays.asList(survivors), (int) run.seed());
+        cluster.create(builder -> builder.initFromSurvivors(() -> cluster.newState("a survivor"), survivors));
+    }
+
+    /** The restored cluster gives the id of a lost session to another one, and must not confuse the two. */
     private void restore() {
         Member source = cluster.leader();
         Path file = run.newPath("backup");
         int before = model.size();
         succeed("a backup of " + source, source.server.backup(file));
-        cluster.members().forEach(cluster::stop);
+        var lost = new LossySession(cluster);
+        lost.write(10);
+        cluster.stop(source);
         cluster.create(builder -> {
             ListState restored = cluster.newState("the backup");
             builder.initFromBackup(restored, file);
@@ -120,5 +158,8 @@ public final class LibrarySequence {
             model.truncate(restored.ids.size());
         });
         cluster.byRole();
+        lost.registerOthers(1);
+        lost.replay();
+        lost.write(1);
     }
 }

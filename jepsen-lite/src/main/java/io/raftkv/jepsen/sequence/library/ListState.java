@@ -15,12 +15,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated state: the ids of the applied commands. It reports each one to the model. */
 class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<ByteBuffer> {
 
     final List<Integer> ids = new ArrayList<>();
+
+    /** Runs once, before the next command. */
+    final AtomicReference<Runnable> fault = new AtomicReference<>(() -> {});
+
+    /** Makes this state save other bytes than its peers. */
+    volatile boolean differs;
 
     private final String server;
     private final CommandOrder model;
@@ -32,6 +39,7 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
 
     @Override
     public ByteBuffer apply(ByteBuffer command) {
+        fault.getAndSet(() -> {}).run();
         ByteBuffer result = query(command);
         add(result.getInt(0));
         return result;
@@ -49,6 +57,7 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
 
     @Override
     public void save(DataOutput out) throws IOException {
+        out.writeBoolean(differs);
         out.writeInt(ids.size());
         for (int id : ids) {
             out.writeInt(id);
@@ -57,6 +66,7 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
 
     @Override
     public void load(DataInput in) throws IOException {
+        in.readBoolean();
         ids.clear();
         for (int left = in.readInt(); left > 0; left--) {
             add(in.readInt());

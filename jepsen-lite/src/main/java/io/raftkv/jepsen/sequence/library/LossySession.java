@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A session whose link to the cluster can lose an answer, and can deliver its requests again at any later time. */
 final class LossySession {
@@ -67,5 +68,12 @@ final class LossySession {
 
     private void replay(ByteBuffer request) {
         eventually(() -> succeed("a late duplicate", deliver(request)));
+    }
+
+    /** Registers further sessions, with copies of the first request. */
+    void registerOthers(int count) {
+        var answers =
+                Stream.generate(() -> deliver(sent.getFirst())).limit(count).toList();
+        answers.forEach(answer -> succeed("the registration of a session", answer));
     }
 }

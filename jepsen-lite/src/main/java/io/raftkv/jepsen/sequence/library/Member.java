@@ -1,14 +1,20 @@
 package io.raftkv.jepsen.sequence.library;
 
+import static io.raftkv.jepsen.sequence.ScenarioFailure.await;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.eventually;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
 import static io.raftkv.jepsen.sequence.library.CommandOrder.check;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.service.Leadership;
 import io.raftkv.raft.service.RaftServer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -18,20 +24,39 @@ final class Member implements RaftListener {
     private static final Duration JOB_INTERVAL = Duration.ofMillis(500);
 
     final int id;
+    final ListState state;
     final RaftServer server;
     final CompletableFuture<Boolean> removal = new CompletableFuture<>();
 
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final AtomicLong toldToken = new AtomicLong();
     private final AtomicLong jobToken = new AtomicLong();
     private final AtomicLong failedToken = new AtomicLong();
+    private volatile List<Object> toldStatus = List.of();
 
     Member(int id, RaftServer.Builder builder, ListState state, CommandOrder model) {
         this.id = id;
-        builder.listener(this).whileLeader(leader -> work(leader, model));
+        this.state = state;
+        builder.meters(meters).listener(this).whileLeader(leader -> work(leader, model));
         this.server = builder.start(state);
     }
 
     RaftStatus status() {
         return server.node().status();
+    }
+
+    long meter(String name) {
+        return (long) meters.get(name).meter().measure().iterator().next().getValue();
+    }
+
+    /** Returns when the state has begun to take this long for one command. */
+    void stall(Duration time) {
+        var begun = new CompletableFuture<Boolean>();
+        state.fault.set(() -> {
+            begun.complete(true);
+            VirtualTime.sleep(time);
+        });
+        await("the next command at " + this, begun);
     }
 
     private void work(Leadership leader, CommandOrder model) throws InterruptedException {
@@ -58,6 +83,21 @@ final class Member implements RaftListener {
     }
 
     @Override
+    public void statusChanged(RaftStatus status) {
+        toldStatus = summary(status);
+    }
+
+    @Override
+    public void becameLeader(long token) {
+        check(() -> requireEqual("the token of " + this + " before becameLeader", toldToken.getAndSet(token), 0L));
+    }
+
+    @Override
+    public void stoppedLeading() {
+        check(() -> require(toldToken.getAndSet(0) != 0, this + " got stoppedLeading, but expected becameLeader"));
+    }
+
+    @Override
     public void removed() {
         removal.complete(true);
     }
@@ -65,17 +105,24 @@ final class Member implements RaftListener {
     /** Holds soon after each change of the status. */
     void requireInformed() {
         RaftStatus now = status();
+        requireEqual("the last statusChanged of " + this, toldStatus, summary(now));
         requireEqual("whether the member " + this + " was told of its removal", removal.isDone(), false);
         requireToken(now.leader() == id ? now.term() : 0);
     }
 
     private void requireToken(long token) {
+        requireEqual("the token of the listener of " + this + " (0 for none)", toldToken.get(), token);
         requireEqual("the token of the job of " + this + " (0 for none)", jobToken.get(), token);
+    }
+
+    private static List<Object> summary(RaftStatus of) {
+        return List.of(of.role(), of.term(), of.leader(), of.configuration(), of.configurationIsCommitted());
     }
 
     void close() {
         server.close();
         requireEqual("the token of a job that runs after the close of " + this, jobToken.get(), 0L);
+        eventually(() -> requireToken(0));
     }
 
     @Override
