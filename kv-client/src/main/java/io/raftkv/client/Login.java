@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,7 @@ final class Login {
 
     /** Makes the next request get a new token, unless another one has already done so. */
     synchronized void discard(String outdated) {
-        if (current != null && outdated.equals(current.getNow(null))) {
+        if (current != null && current.state() == Future.State.SUCCESS && outdated.equals(current.resultNow())) {
             current = null;
         }
     }

@@ -121,6 +121,25 @@ class LoginTest {
         assertThat(calls).containsExactly("login", "login");
     }
 
+    /** Two calls carry an old token, and the refusal of the second arrives after the first has failed to log in. */
+    @Test
+    void lateRefusalOfAnOldTokenLeadsToANewLoginAlthoughTheLastOneHasFailed() {
+        var config = KvClientConfig.of("127.0.0.1:" + server.getPort())
+                .dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .credentials("ann", "wrong");
+        try (var connections = Connections.to(config, ClientEnvironment.SYSTEM)) {
+            var login = connections.login();
+            assertThatThrownBy(login.token()::join).hasCauseInstanceOf(RequestRefusedException.class);
+
+            login.discard("old");
+
+            assertThatThrownBy(login.token()::join).hasCauseInstanceOf(RequestRefusedException.class);
+        }
+
+        assertThat(calls).containsExactly("login", "login");
+    }
+
     @Test
     void clusterWithoutUsersGetsNoTokenUntilItRequiresUsers() {
         valid = "";
