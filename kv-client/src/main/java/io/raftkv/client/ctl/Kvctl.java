@@ -41,8 +41,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -103,7 +106,7 @@ public final class Kvctl {
     private static int run(CommandWords line, InputStream in, PrintStream out, PrintStream err) {
         var errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
         int code = new Kvctl(line.charset(), in, out)
-                .commandLine()
+                .commandLine(line.words())
                 .registerConverter(Endpoint.class, Kvctl::endpoint)
                 .registerConverter(Duration.class, Kvctl::duration)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -119,7 +122,23 @@ public final class Kvctl {
         return code;
     }
 
-    private CommandLine commandLine() {
+    /** Builds only the command that the words certainly name, because building all takes longer than most requests. */
+    private CommandLine commandLine(List<String> words) {
+        String first = words.stream()
+                .filter(word -> !(word.startsWith("--") && word.contains("=")))
+                .findFirst()
+                .orElse("");
+        var commands = commands();
+        if (commands.containsKey(first) && !first.equals("help")) {
+            commands.keySet().retainAll(List.of(first));
+        }
+        var line = new CommandLine(this);
+        commands.values().forEach(command -> line.addSubcommand(command.get()));
+        return line;
+    }
+
+    /** The commands by their names, in the order of the help. */
+    private Map<String, Supplier<Object>> commands() {
         var connector = new ApplyCommand.Connector() {
             @Override
             public KvClient connect(List<Endpoint> others, @Nullable Credentials otherUser) {
@@ -137,36 +156,37 @@ public final class Kvctl {
                 return options.keyspace();
             }
         };
-        return new CommandLine(this)
-                .addSubcommand(new PutCommand())
-                .addSubcommand(new GetCommand())
-                .addSubcommand(new DelCommand())
-                .addSubcommand(new TxnCommand())
-                .addSubcommand(new WatchKeysCommand())
-                .addSubcommand(new HistoryCommand())
-                .addSubcommand(new UndoCommand())
-                .addSubcommand(new LeaseCommand())
-                .addSubcommand(new LockCommand())
-                .addSubcommand(new ElectCommand())
-                .addSubcommand(new CompactionCommand())
-                .addSubcommand(new StatusCommand())
-                .addSubcommand(new DiagnoseClusterCommand())
-                .addSubcommand(new EndpointCommand())
-                .addSubcommand(new AlarmCommand())
-                .addSubcommand(new DefragCommand())
-                .addSubcommand(new MembersCommand())
-                .addSubcommand(new MemberCommand())
-                .addSubcommand(new MoveLeaderCommand())
-                .addSubcommand(KeyspaceCommand.of())
-                .addSubcommand(SnapshotCommands.of())
-                .addSubcommand(new UserCommand())
-                .addSubcommand(new RoleCommand())
-                .addSubcommand(new AuthCommand())
-                .addSubcommand(new ApplyCommand(options::endpoints, connector, options.in()))
-                .addSubcommand(ApplyCommand.diff(options::endpoints, connector, options.in()))
-                .addSubcommand(new MakeMirrorCommand())
-                .addSubcommand(new VersionCommand())
-                .addSubcommand(new CommandLine.HelpCommand());
+        var all = new LinkedHashMap<String, Supplier<Object>>();
+        all.put("put", PutCommand::new);
+        all.put("get", GetCommand::new);
+        all.put("del", DelCommand::new);
+        all.put("txn", TxnCommand::new);
+        all.put("watch", WatchKeysCommand::new);
+        all.put("history", HistoryCommand::new);
+        all.put("undo", UndoCommand::new);
+        all.put("lease", LeaseCommand::new);
+        all.put("lock", LockCommand::new);
+        all.put("elect", ElectCommand::new);
+        all.put("compaction", CompactionCommand::new);
+        all.put("status", StatusCommand::new);
+        all.put("diagnose", DiagnoseClusterCommand::new);
+        all.put("endpoint", EndpointCommand::new);
+        all.put("alarm", AlarmCommand::new);
+        all.put("defrag", DefragCommand::new);
+        all.put("members", MembersCommand::new);
+        all.put("member", MemberCommand::new);
+        all.put("move-leader", MoveLeaderCommand::new);
+        all.put("keyspace", KeyspaceCommand::of);
+        all.put("snapshot", SnapshotCommands::of);
+        all.put("user", UserCommand::new);
+        all.put("role", RoleCommand::new);
+        all.put("auth", AuthCommand::new);
+        all.put("apply", () -> new ApplyCommand(options::endpoints, connector, options.in()));
+        all.put("diff", () -> ApplyCommand.diff(options::endpoints, connector, options.in()));
+        all.put("make-mirror", MakeMirrorCommand::new);
+        all.put("version", VersionCommand::new);
+        all.put("help", CommandLine.HelpCommand::new);
+        return all;
     }
 
     private static int badUsage(ParameterException e, String[] args) {

@@ -38,7 +38,7 @@ final class Programs {
         byName.put("scenario", withFlagsOf((String) usage.toOptional().orElseThrow()));
 
         var kvctl = create("client.ctl.Kvctl", StandardCharsets.UTF_8, InputStream.nullInputStream(), System.out);
-        var commandLine = kvctl.getClass().getDeclaredMethod("commandLine");
+        var commandLine = kvctl.getClass().getDeclaredMethod("commandLine", List.class);
         byName.put("kvctl", ((CommandLine) ReflectionSupport.invokeMethod(commandLine, kvctl)).getCommandSpec());
 
         add("exercise", create("raft.exercise.command.ExerciseCommand", new PrintWriter(new StringWriter())));
