@@ -39,10 +39,17 @@ public final class KvCluster implements AutoCloseable {
     private final Path directory;
     private final Map<Integer, List<String>> flags = new TreeMap<>();
     private final Map<Integer, KvServer> running = new TreeMap<>();
+    private final boolean hasTls;
     private boolean hasUsers;
 
     /** A cluster whose servers do not run yet. Each gets {@code commonFlags}. */
     public KvCluster(SequenceRun run, List<String> commonFlags) throws IOException {
+        this(run, commonFlags, run.seed() % 2 == 0);
+    }
+
+    /** The same with or without TLS, whatever the seed is. */
+    public KvCluster(SequenceRun run, List<String> commonFlags, boolean hasTls) throws IOException {
+        this.hasTls = hasTls;
         this.run = run;
         this.commonFlags = commonFlags;
         this.directory = Files.createDirectory(run.newPath("cluster"));
@@ -69,7 +76,7 @@ public final class KvCluster implements AutoCloseable {
     }
 
     public boolean hasTls() {
-        return run.seed() % 2 == 0;
+        return hasTls;
     }
 
     /** The certificate of all servers and clients, which is its own CA and names no user. */
