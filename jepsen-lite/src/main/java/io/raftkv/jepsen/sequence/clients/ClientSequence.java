@@ -1,20 +1,22 @@
 package io.raftkv.jepsen.sequence.clients;
 
-import io.raftkv.jepsen.sequence.VirtualTime;
-import io.raftkv.jepsen.sequence.SequenceRun;
-import io.raftkv.jepsen.sequence.ScenarioFailure;
-import java.util.Map;
-import java.util.List;
 import io.raftkv.jepsen.sequence.KvCluster;
-import io.raftkv.jepsen.sequence.*;
-import java.util.*;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import java.util.HashMap;
+import java.util.List;
+
+/** Uses three servers through the library and {@code kvctl}. Odd seeds work in a named keyspace. */
 public final class ClientSequence {
+    private ClientSequence() {}
+
     public static void run(SequenceRun run) throws Exception {
-        var cluster = KvCluster.start(run, 3, List.of());
-        var client = cluster.client(cluster.config());
-        run.step("users", cluster::enableAuth);
-        run.shuffled(2, Map.of("put", () -> cluster.kvctl("put", "a", "b"), "kill", () -> { int n = cluster.leader(); cluster.kill(n); cluster.start(n); cluster.awaitService(); },
-          "cut", () -> { int n = cluster.leader(); run.network().isolate(n); ScenarioFailure.until("another leader", () -> cluster.leader() != n); run.network().heal(); cluster.awaitService(); },
-          "idle", () -> VirtualTime.sleep(java.time.Duration.ofSeconds(30))));
+        // Each command makes a new connection, so handshakes would take most of the time.
+        var cluster = new KvCluster(run, List.of(), /* hasTls= */ false);
+        var store = new TestedStore(run, cluster);
+        run.step("start", store::start);
+        var steps = new HashMap<>(new KeySteps(run, store, store.client).steps());
+        steps.putAll(new HistorySteps(run, store, store.client).steps());
+        steps.putAll(new LeaseSteps(run, store, store.client).steps());
+        run.shuffled(1, steps);
     }
 }

@@ -1,4 +1,4 @@
-/** See {@link io.raftkv.jepsen.sequence.clients.ClientSequence}. */
+/** The sequence {@code clients}: the blocking parts of the client library, and the commands for data and users. */
 @Internal
 @NullMarked
 package io.raftkv.jepsen.sequence.clients;
