@@ -153,7 +153,9 @@ record KeySteps(SequenceRun run, TestedStore store, KvClient client) {
     private void pages() {
         long first = store.revision() + 1;
         for (int done = 0; done < KEYS_BEYOND_A_PAGE; done += KEYS_PER_TXN) {
-            var puts = IntStream.range(done, done + KEYS_PER_TXN).mapToObj(i -> Put.of("bulk/" + i, store.value()));
+            var puts = IntStream.range(done, done + KEYS_PER_TXN)
+                    .map(i -> i * 13 % KEYS_BEYOND_A_PAGE) // so that each page has keys of each revision
+                    .mapToObj(i -> Put.of("bulk/" + i, store.value()));
             client.txn(Txn.when().then(puts.toArray(Put[]::new)));
         }
         long last = store.revision();
