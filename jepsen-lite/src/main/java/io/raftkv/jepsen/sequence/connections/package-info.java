@@ -1,4 +1,7 @@
-/** See {@link io.raftkv.jepsen.sequence.connections.ConnectionSequence}. */
+/**
+ * Calls that end badly, after which the same connections are used again. Reading order: {@code ConnectionSequence},
+ * {@code Client}, and the steps in {@code BadCalls} and {@code Limits}.
+ */
 @Internal
 @NullMarked
 package io.raftkv.jepsen.sequence.connections;
