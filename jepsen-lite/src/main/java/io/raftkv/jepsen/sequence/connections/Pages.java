@@ -6,8 +6,19 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 
-/** The metrics of one server. */
+/** The metrics and health pages of one server. */
 final class Pages {
+    /** For each page, a pattern for the conditions in which it must report a failure. */
+    private static final Map<String, String> FAILS_WITH = Map.of(
+            "/health", "NOSPACE|CORRUPT|no leader",
+            "/health?exclude=NOSPACE", "CORRUPT|no leader",
+            "/health?exclude=CORRUPT", "NOSPACE|no leader",
+            "/health?serializable=true", "",
+            "/livez", "",
+            "/readyz", "CORRUPT|no leader",
+            "/readyz?verbose&exclude=data_corruption", "no leader",
+            "/readyz/data_corruption", "CORRUPT");
+
     private final String server;
     private final Connection connection;
     private List<String> metrics = List.of();
@@ -47,5 +58,9 @@ final class Pages {
         requireSum("grpc_server_handled_total", sum("grpc_server_started_total"));
         requireSum("raftkv_answers_bytes", 0);
         requireSum("raftkv_client_memory_bytes", scrapeBytes);
+    }
+
+    void requireHealth(String keyspace, String condition) {
+        FAILS_WITH.forEach((path, bad) -> get(path, keyspace).expect(condition.matches(bad) ? "HTTP 503" : "OK"));
     }
 }

@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
+import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ record Rpc(MethodDescriptor<?, ?> method, String path) {
     static final Rpc WATCH = new Rpc(WatchGrpc.getWatchMethod(), "/v3/watch");
     static final Rpc RENEW = new Rpc(LeaseGrpc.getLeaseKeepAliveMethod(), "/v3/lease/keepalive");
     static final Rpc LOGIN = new Rpc(AuthGrpc.getAuthenticateMethod(), "/v3/auth/authenticate");
+    static final Rpc ALARM = new Rpc(MaintenanceGrpc.getAlarmMethod(), "/v3/maintenance/alarm");
 
     /** Encodes a request that is given in protobuf's text format. */
     ByteString encode(String text, boolean isGrpc) {

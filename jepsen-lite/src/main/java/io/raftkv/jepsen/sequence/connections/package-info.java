@@ -1,6 +1,6 @@
 /**
  * Calls that end badly, after which the same connections are used again. Reading order: {@code ConnectionSequence},
- * {@code Client}, and the steps in {@code BadCalls} and {@code Limits}.
+ * {@code Client}, and the steps in {@code BadCalls}, {@code Limits} and {@code Certificates}.
  */
 @Internal
 @NullMarked
