@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The Java side of {@code virtual-time.c}. Time passes only while all threads wait for a lock, a timer or a selector. So no thread may
- * block in any other way, such as a platform thread that reads from a {@link java.net.Socket}, or waits for a process.
+ * block in any other way, such as a platform thread that reads from a {@link java.net.Socket} without a timeout, or waits for a process.
  */
 public final class VirtualTime {
     private VirtualTime() {}

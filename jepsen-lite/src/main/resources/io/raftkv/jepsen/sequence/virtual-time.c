@@ -96,7 +96,7 @@ static void continue_if_all_wait(void) {
         sockets[i] = (struct pollfd){waiters[i]->epoll, POLLIN, 0};
         if (waiters[i]->deadline < earliest) earliest = waiters[i]->deadline;
     }
-    if (poll(sockets, waiting, 0) <= 0 && earliest > now && earliest != NEVER) now = (earliest / TICK + 1) * TICK;
+    if (REAL(poll)(sockets, waiting, 0) <= 0 && earliest > now && earliest != NEVER) now = (earliest / TICK + 1) * TICK;
     for (int i = waiting - 1; i >= 0; i--) {
         if (sockets[i].revents || waiters[i]->deadline <= now) wake(i, ETIMEDOUT);
     }
@@ -162,6 +162,13 @@ int epoll_wait(int epoll, struct epoll_event *events, int capacity, int millis) 
         await((struct waiter){NULL, epoll, deadline}, NULL);
     }
     return ready;
+}
+
+// A java.net.Socket with a timeout reads like this.
+int poll(struct pollfd *sockets, nfds_t count, int millis) {
+    if (count != 1 || millis <= 0 || sockets->events != POLLIN) return REAL(poll)(sockets, count, millis);
+    await((struct waiter){NULL, sockets->fd, now + millis * (SECOND / 1000)}, NULL);
+    return REAL(poll)(sockets, 1, 0);
 }
 
 // The JVM's thread for signals waits like this for the whole run. Others use a semaphore as a lock, which must not let time pass.
