@@ -50,6 +50,7 @@ public final class Worker implements AutoCloseable {
             "-Dio.netty.transport.noNative=true", // so does Netty's own epoll
             "-XX:ActiveProcessorCount=2", // this and IPv4 let it tell which server connects
             "-Djava.net.preferIPv4Stack=true",
+            "-Dkeystore.pkcs12.keyPbeIterationCount=1", // each TLS context encrypts its key in memory
             "-Dlogback.configurationFile=logback-jepsen.xml",
             "-Draftkv.log=info",
             "--enable-native-access=ALL-UNNAMED",
