@@ -67,6 +67,19 @@ class DiagnoseTest {
     }
 
     @Test
+    void anAlarmOfAKeyspaceIsFoundIfOnlyItsLogHasIt(@TempDir Path killed) throws IOException {
+        try (var cluster = new OperatedCluster(copy, 1)) {
+            cluster.start(1);
+            cluster.kvctl(1, "keyspace add events --replicas=1 --quota=1000B").ok();
+            String put = "--keyspace=events put key " + "x".repeat(2_000);
+            await().until(() -> cluster.kvctl(1, put).text().contains("space exceeded"));
+            cluster.copyWhileRunning(1, killed.resolve("data"));
+        }
+
+        assertThat(diagnose(killed.resolve("data"), 1)).contains("has an active alarm");
+    }
+
+    @Test
     void aChosenKeyspaceIsReadAndDoesNotStandInForTheCluster() {
         try (var cluster = new OperatedCluster(copy, 2)) {
             cluster.start(1, 2);

@@ -83,13 +83,19 @@ final class DirectoryReader {
         }
     }
 
-    /** The rest of the log may have the latest names, so it is applied to the copy. */
+    /** The rest of a log may have the latest names of keyspaces and the latest alarms, so it is applied to the copy. */
+    private static void applyLog(StoredReplica replica) {
+        var log = replica.log();
+        if (log != null) {
+            log.applyAll(index -> {});
+        }
+    }
+
     private static List<Directory.KeyspaceReplica> replicas(StoppedMember member, StoredReplica first)
             throws IOException {
-        var log = first.log();
         var stored = member.replicas();
-        if (log != null && !stored.isEmpty()) {
-            log.applyAll(index -> {});
+        if (!stored.isEmpty()) {
+            applyLog(first);
         }
         var catalog = first.store().catalog();
         var replicas = new ArrayList<Directory.KeyspaceReplica>();
@@ -99,6 +105,7 @@ final class DirectoryReader {
                     && (keyspace == null || keyspace.replica(replica.server()) == null);
             if (!isRemoved) {
                 try (var opened = member.open(replica)) {
+                    applyLog(opened);
                     String name = keyspace == null ? "group-" + Long.toHexString(replica.group()) : keyspace.name();
                     replicas.add(new Directory.KeyspaceReplica(
                             name,
