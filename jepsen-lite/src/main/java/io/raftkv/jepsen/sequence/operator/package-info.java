@@ -1,4 +1,4 @@
-/** See {@link io.raftkv.jepsen.sequence.operator.OperatorSequence}. */
+/** The sequence of an operator who follows the manual, with one class of steps for each part of the manual. */
 @Internal
 @NullMarked
 package io.raftkv.jepsen.sequence.operator;
