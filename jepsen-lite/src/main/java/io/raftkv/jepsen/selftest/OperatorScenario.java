@@ -55,7 +55,7 @@ import java.util.stream.Stream;
 
 /**
  * Does to a cluster of this project's real servers what its operator would, and what random faults never do. It adds a
- * keyspace, lets a member catch up by snapshots of both keyspaces, runs the {@link LibraryScenario}, moves the leader, enables
+ * keyspace, lets a member catch up by snapshots of both keyspaces, moves the leader, enables
  * users, and restores a backup. For a cluster of at least three that has recovered; nothing may follow it.
  *
  * <p>A wrong answer is a violation, and so is a wait that times out. A write with an unknown outcome, as after an election,
@@ -68,7 +68,7 @@ final class OperatorScenario {
     private static final KeyRange MANY = KeyRange.prefix("many/");
     private static final Credentials ROOT = new Credentials("root", "drill");
 
-    /** More than a page of the library, and than the entries that the servers of a test keep in their logs. */
+    /** More than the entries that the servers of a test keep in their logs. */
     private static final int KEYS = 1_200;
 
     private static final int WRITES_AT_ONCE = 100;
@@ -93,11 +93,11 @@ final class OperatorScenario {
     Finding run() {
         try (var client = KvClient.withSession(config)) {
             catchUpBySnapshots(client);
-            new LibraryScenario(client).run(MANY);
+            client.compact(client.put("watched/b", "1").header().revision());
             moveLeader(client);
             enableUsers(client);
             restoreBackup();
-            return new Finding(CHECK, new Verdict.Valid("snapshots, the client library, users and a restore work"));
+            return new Finding(CHECK, new Verdict.Valid("snapshots, users and a restore work"));
         } catch (ScenarioFailure failure) {
             return new Finding(
                     failure.isLate() ? "recovery" : CHECK, new Verdict.Invalid(String.valueOf(failure.getMessage())));

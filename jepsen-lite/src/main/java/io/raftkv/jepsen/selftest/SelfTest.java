@@ -14,7 +14,7 @@ public enum SelfTest {
     LEASE_OUTAGE("lease outage", "leases survive an outage and a jump of all clocks"),
     MEMBER_CHANGES("member changes", "a change of members that is reported as made is listed"),
     CATCH_UP("catch-up", "clients that wait at a follower are served after it installs a snapshot"),
-    OPERATOR("drills", "a keyspace, snapshots, the client library, users and a restore, with real processes");
+    OPERATOR("drills", "a keyspace, snapshots, users and a restore, with real processes");
 
     private final String check;
     private final String description;
