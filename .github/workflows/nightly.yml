@@ -223,10 +223,10 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # Two threads race on each class that the threads of a server share.
+      # Five times as many schedules as in .ci/run.
       - run: >
-          mvn -B -ntp -pl kv-server -am test -Draftkv.stress.seconds=30
-          -Dtest='*StressTest' -Dsurefire.failIfNoSpecifiedTests=false
+          mvn -B -ntp -pl jepsen-lite/interleavings -am test -Draftkv.interleavings.effort=5
+          -Dtest='*InterleavingTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   nodes:
     runs-on: ubuntu-24.04
@@ -283,10 +283,17 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # Every parser of files and requests gets other damaged copies each night.
+      # Histories and configuration files get other damaged copies each night.
       - run: >
-          mvn -B test -Dtest='Damaged*Test' -Dsurefire.failIfNoSpecifiedTests=false
+          mvn -B test -Dtest=DamagedHistoryTest,DamagedConfigFileTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.fuzz.tries=200000 -Draftkv.fuzz.seed=${{ github.run_number }}000000
+      # Jazzer, for two minutes on each of our own parsers.
+      - run: .ci/fuzz 120
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: fuzz-findings
+          path: target/fuzz
 
   extreme-requests:
     runs-on: ubuntu-24.04
@@ -431,7 +438,7 @@ jobs:
           java-version: 25
           cache: maven
       - run: >
-          jepsen-lite/bin/jepsen-lite run --sequence library,clients,operator,connections --within 1h
+          jepsen-lite/bin/jepsen-lite run --sequence library,clients,operator,connections,statefulset --within 1h
           --seed ${{ github.run_number }}0000 --report target/sequences
       - run: >
           jepsen-lite/bin/jepsen-lite run --sequence bootstrap,library-bootstrap --runs 2500

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.sequence;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.Map;
 import java.util.List;
@@ -21,6 +23,11 @@ public final class PeerNetwork implements AutoCloseable {
     /** The highest number of a server. */
     public static final int MAX_SERVERS = 9;
 
+    /** The servers have host names like the pods of a StatefulSet with this name and domain. */
+    public static final String STATEFUL_SET = "kv";
+
+    public static final String DOMAIN = "peers.test";
+
     private final Proxy proxy = new Proxy();
     private final List<Runnable> reservations = new ArrayList<>();
     private final List<Integer> ports = FreePorts.pick(3, reservations::add);
@@ -40,6 +47,17 @@ public final class PeerNetwork implements AutoCloseable {
 
     public static String host(int server) {
         return "127.78.0." + server;
+    }
+
+    public static String hostName(int server) {
+        return STATEFUL_SET + "-" + (server - 1) + "." + DOMAIN;
+    }
+
+    /** The only names that a sequence can resolve, in the format of {@code /etc/hosts}. */
+    public static String hostsFile() {
+        return IntStream.rangeClosed(1, MAX_SERVERS)
+                .mapToObj(server -> host(server) + " " + hostName(server))
+                .collect(Collectors.joining("\n", "127.0.0.1 localhost\n", "\n"));
     }
 
     public int peerPort() {

@@ -36,11 +36,26 @@ public final class StatefulSetCommand implements Runnable {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
 
+    /** Tells how many pods a StatefulSet should have; 0 if it was deleted. */
+    @FunctionalInterface
+    public interface Scale {
+        int replicas(String statefulSet) throws IOException;
+    }
+
+    private final Scale scale;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     /** The command, to be added to {@code kvutl}. */
-    public StatefulSetCommand() {}
+    public StatefulSetCommand() {
+        this(ApiServer.ofThisPod()::replicas);
+    }
+
+    /** The command with something else in place of the API server. */
+    public StatefulSetCommand(Scale scale) {
+        this.scale = scale;
+    }
 
     @Override
     public void run() {
@@ -98,7 +113,7 @@ public final class StatefulSetCommand implements Runnable {
             String trouble;
             try {
                 // Asked before each removal, because the set may have grown again.
-                int replicas = ApiServer.ofThisPod().replicas(shrinking.statefulSet());
+                int replicas = scale.replicas(shrinking.statefulSet());
                 timeout = ownOrdinal >= replicas ? TIMEOUT : SHORT_TIMEOUT;
                 var progress = shrinking.attempt(replicas);
                 var obstacles = switch (progress) {

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sequence.worker;
 
+import io.raftkv.jepsen.sequence.operator.StatefulSetSequence;
 import java.util.Collections;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sequence.SequenceRun;
@@ -18,12 +19,13 @@ public enum SequenceKind {
     CLIENTS("KvClient and kvctl's commands for data and users, compared with a model"),
     OPERATOR("members, keyspaces, maintenance, backups and recovery, each followed by more work and crashes"),
     CONNECTIONS("refused, cancelled and oversized calls, after which the same connection must serve"),
+    STATEFULSET("the pods of a StatefulSet remove surplus members"),
     BOOTSTRAP("an operator wipes, restores and recovers servers, and leaves flags in place"),
     LIBRARY_BOOTSTRAP("the same for a service on RaftServer");
 
     /** The order of a search. The last two kinds take only some of their steps in a run, and are short. */
     public static final List<SequenceKind> ROUND = List.of(
-            LIBRARY, CLIENTS, OPERATOR, CONNECTIONS, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP);
+            LIBRARY, CLIENTS, OPERATOR, CONNECTIONS, STATEFULSET, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP);
 
     private final String description;
 
@@ -63,6 +65,7 @@ public enum SequenceKind {
             case CLIENTS -> ClientSequence.run(run);
             case OPERATOR -> OperatorSequence.run(run);
             case CONNECTIONS -> ConnectionSequence.run(run);
+            case STATEFULSET -> StatefulSetSequence.run(run);
             case BOOTSTRAP -> BootstrapSequence.ofServers(run);
             case LIBRARY_BOOTSTRAP -> BootstrapSequence.ofLibrary(run);
         }

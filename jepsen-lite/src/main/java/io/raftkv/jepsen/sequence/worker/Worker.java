@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.sequence.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import io.raftkv.jepsen.sequence.PeerNetwork;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +108,7 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    private TestedProcess start() {
+    private TestedProcess start() throws IOException {
         String obstacle = prepare();
         if (!obstacle.isEmpty()) {
             throw new HarnessException(obstacle);
@@ -117,7 +118,8 @@ public final class Worker implements AutoCloseable {
         String first = changes.stream().map(path -> path + File.pathSeparator).collect(Collectors.joining());
         command.addAll(List.of(
                 "-Djava.io.tmpdir=" + temp.path(),
-                "-cp",
+                "-Djdk.net.hosts.file=" + Files.writeString(temp.path().resolve("hosts"), PeerNetwork.hostsFile()),
+"-cp",
                 first + System.getProperty("java.class.path"),
                 WorkerMain.class.getName()));
         var started = TestedProcess.start(Launch.of(command, Map.of("LD_PRELOAD", library.toString())), builder -> {

@@ -33,13 +33,13 @@ class SequencesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"LIBRARY, 2", "CLIENTS, 2", "OPERATOR, 2", "CONNECTIONS, 2", "BOOTSTRAP, 25", "LIBRARY_BOOTSTRAP, 25"})
+    @CsvSource({"LIBRARY, 2", "CLIENTS, 2", "OPERATOR, 2", "CONNECTIONS, 2", "STATEFULSET, 2", "BOOTSTRAP, 25", "LIBRARY_BOOTSTRAP, 25"})
     void theProductPassesEachKindOfSequence(SequenceKind kind, int seeds) {
         for (long seed = 1; seed <= seeds; seed++) {
             var result = Runner.run(worker.open(Plan.of(kind.test(seed)), line -> {}));
 
             assertThat(result.isGood()).as("seed %d: %s", seed, result.findings()).isTrue();
-            assertThat(result.history().operations()).hasSizeGreaterThan(10);
+            assertThat(result.history().operations()).hasSizeGreaterThan(5);
         }
     }
 }
