@@ -2,12 +2,13 @@ package io.raftkv.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftkv.jepsen.os.Shell;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import io.raftkv.jepsen.os.Shell;
 
 /** The rule of {@code .ci/coverage/check.py}, with a made-up report. */
 class DarkPackagesTest {

@@ -12,7 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowModulesTest {
 
     @ParameterizedTest
-    @CsvSource({"., IT.java", "interleavings, Test.java", "model-checker, Test.java", "../raft-core/exercises, Test.java"})
+    @CsvSource({
+        "., IT.java",
+        "interleavings, Test.java",
+        "model-checker, Test.java",
+        "../raft-core/exercises, Test.java"
+    })
     void testsThatOnlyTheSlowProfileLooksForAreAllSlow(String module, String suffix) throws IOException {
         try (var files = Files.walk(Path.of(module, "src/test/java"))) {
             assertThat(files.filter(file -> file.toString().endsWith(suffix)))

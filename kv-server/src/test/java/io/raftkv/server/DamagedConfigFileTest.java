@@ -36,7 +36,9 @@ class DamagedConfigFileTest {
     void valueThatYamlCannotConstructIsRefused(String text) throws IOException {
         Path file = Files.writeString(directory.resolve("raft-kv.yml"), text);
 
-        assertThatThrownBy(() -> ConfigFile.read(file)).isInstanceOf(StartRefusedException.class).hasMessageContaining("not valid YAML");
+        assertThatThrownBy(() -> ConfigFile.read(file))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("not valid YAML");
     }
 
     @Test

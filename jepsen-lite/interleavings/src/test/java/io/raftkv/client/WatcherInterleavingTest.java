@@ -33,8 +33,10 @@ class WatcherInterleavingTest {
                 next.set(first.cancel(false) ? watcher.nextAsync() : first);
             });
             race.atEnd(() -> {
-                assertThat(next.get().thenApply(WatcherInterleavingTest::revision)).isCompletedWithValue(2L);
-                assertThat(watcher.nextAsync().thenApply(WatcherInterleavingTest::revision)).isCompletedWithValue(3L);
+                assertThat(next.get().thenApply(WatcherInterleavingTest::revision))
+                        .isCompletedWithValue(2L);
+                assertThat(watcher.nextAsync().thenApply(WatcherInterleavingTest::revision))
+                        .isCompletedWithValue(3L);
             });
         });
     }

@@ -28,7 +28,8 @@ final class LockAnalysis {
 
     private static final Pattern CONCURRENT = Pattern.compile(
             "java/util/concurrent/(atomic/|locks/|Concurrent|CopyOnWrite|\\w*Blocking|Semaphore|CountDownLatch).*");
-    private static final Pattern NOT_THREAD_SAFE = Pattern.compile("java/util/\\w*(List|Map|Set|Deque|Queue|SplittableRandom)");
+    private static final Pattern NOT_THREAD_SAFE =
+            Pattern.compile("java/util/\\w*(List|Map|Set|Deque|Queue|SplittableRandom)");
     private static final String ATOMIC = "java/util/concurrent/atomic/";
 
     private record Member(String owner, String name, String descriptor) {}
@@ -74,12 +75,16 @@ final class LockAnalysis {
         Member target = targetOf(step);
         if (methods.containsKey(target)) {
             called.add(target);
-        } else if (target != null && isWrite(step) && !isVolatile(target)
+        } else if (target != null
+                && isWrite(step)
+                && !isVolatile(target)
                 && (!initializes(method, target) || createsPlainCollection(step.getPrevious()))) {
             needLock.add(target);
         }
-        if (Modifier.isSynchronized(code.access) || step.getOpcode() == Opcodes.MONITORENTER
-                || callsConcurrent(step, ".*") || isVolatile(target)) {
+        if (Modifier.isSynchronized(code.access)
+                || step.getOpcode() == Opcodes.MONITORENTER
+                || callsConcurrent(step, ".*")
+                || isVolatile(target)) {
             synchronizing.add(SharedClasses.outerOf(method.owner()));
         }
     }
@@ -123,7 +128,9 @@ final class LockAnalysis {
                 hasWoken = true;
             } else if (step.getOpcode() >= Opcodes.IFEQ && step.getOpcode() <= Opcodes.RETURN) { // jumps and returns
                 hasWoken = false;
-            } else if (hasWoken && fields.containsKey(target) && (isWrite(step) || target.descriptor().startsWith("Ljava/util/"))) {
+            } else if (hasWoken
+                    && fields.containsKey(target)
+                    && (isWrite(step) || target.descriptor().startsWith("Ljava/util/"))) {
                 report(target, "(after-wake)", method);
             }
         }
@@ -145,7 +152,8 @@ final class LockAnalysis {
     private void report(Member field, String suffix, Member method) {
         String outer = SharedClasses.outerOf(field.owner());
         String name = (field.owner() + "." + field.name()).substring(outer.length() + 1);
-        unguarded.computeIfAbsent(outer, unused -> new TreeMap<>())
+        unguarded
+                .computeIfAbsent(outer, unused -> new TreeMap<>())
                 .put(name + suffix, method.owner().replace('/', '.') + "." + method.name());
     }
 
@@ -154,9 +162,12 @@ final class LockAnalysis {
         var code = method.instructions;
         return method.tryCatchBlocks.stream()
                 .filter(block -> block.type == null
-                        && code.indexOf(block.start) <= code.indexOf(step) && code.indexOf(step) < code.indexOf(block.end))
+                        && code.indexOf(block.start) <= code.indexOf(step)
+                        && code.indexOf(step) < code.indexOf(block.end))
                 .flatMap(block -> Stream.<AbstractInsnNode>iterate(
-                        block.handler, next -> next != null && next.getOpcode() != Opcodes.ATHROW, AbstractInsnNode::getNext))
+                        block.handler,
+                        next -> next != null && next.getOpcode() != Opcodes.ATHROW,
+                        AbstractInsnNode::getNext))
                 .anyMatch(next -> next.getOpcode() == Opcodes.MONITOREXIT || callsConcurrent(next, "unlock"));
     }
 
@@ -165,7 +176,8 @@ final class LockAnalysis {
         return switch (step) {
             case FieldInsnNode field -> resolve(field.owner, field.name, field.desc);
             case MethodInsnNode call -> resolve(call.owner, call.name, call.desc);
-            case InvokeDynamicInsnNode lambda when lambda.bsmArgs.length > 1 && lambda.bsmArgs[1] instanceof Handle body ->
+            case InvokeDynamicInsnNode lambda
+            when lambda.bsmArgs.length > 1 && lambda.bsmArgs[1] instanceof Handle body ->
                 resolve(body.getOwner(), body.getName(), body.getDesc());
             default -> null;
         };
@@ -180,8 +192,11 @@ final class LockAnalysis {
     }
 
     private boolean createsPlainCollection(AbstractInsnNode step) {
-        return step instanceof MethodInsnNode call && call.name.equals("<init>")
-                && NOT_THREAD_SAFE.matcher(superclasses.getOrDefault(call.owner, call.owner)).matches();
+        return step instanceof MethodInsnNode call
+                && call.name.equals("<init>")
+                && NOT_THREAD_SAFE
+                        .matcher(superclasses.getOrDefault(call.owner, call.owner))
+                        .matches();
     }
 
     private boolean isVolatile(Member field) {
@@ -194,7 +209,8 @@ final class LockAnalysis {
 
     /** {@code synchronized (field)} loads the field, duplicates it, stores it, and only then takes the lock. */
     private static boolean loadsMonitor(AbstractInsnNode step) {
-        return step.getNext().getOpcode() == Opcodes.DUP && step.getNext().getNext().getNext().getOpcode() == Opcodes.MONITORENTER;
+        return step.getNext().getOpcode() == Opcodes.DUP
+                && step.getNext().getNext().getNext().getOpcode() == Opcodes.MONITORENTER;
     }
 
     private static boolean isWrite(AbstractInsnNode step) {
@@ -202,6 +218,8 @@ final class LockAnalysis {
     }
 
     private static boolean callsConcurrent(AbstractInsnNode step, String name) {
-        return step instanceof MethodInsnNode call && CONCURRENT.matcher(call.owner).matches() && call.name.matches(name);
+        return step instanceof MethodInsnNode call
+                && CONCURRENT.matcher(call.owner).matches()
+                && call.name.matches(name);
     }
 }

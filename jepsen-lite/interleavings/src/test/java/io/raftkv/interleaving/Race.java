@@ -52,7 +52,9 @@ public final class Race {
     public static void explore(int schedules, Consumer<Race> setUp) {
         SwitchPoints.install();
         scenario = setUp;
-        var actors = IntStream.range(0, new Race().threads.size()).mapToObj(thread -> List.of(actor(thread))).toList();
+        var actors = IntStream.range(0, new Race().threads.size())
+                .mapToObj(thread -> List.of(actor(thread)))
+                .toList();
         var options = new ModelCheckingOptions()
                 .iterations(0)
                 .invocationsPerIteration(schedules * EFFORT)

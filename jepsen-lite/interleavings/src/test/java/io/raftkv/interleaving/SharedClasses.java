@@ -21,7 +21,8 @@ final class SharedClasses {
         try (var lines = Files.lines(FILE)) {
             return lines.filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .map(line -> List.of(line.split(" ", -1)))
-                    .collect(Collectors.toMap(words -> PREFIX + words.getFirst(), words -> words.subList(1, words.size())));
+                    .collect(Collectors.toMap(
+                            words -> PREFIX + words.getFirst(), words -> words.subList(1, words.size())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -42,7 +42,9 @@ class SharedFieldsTest {
                     + "; use volatile, a lock or an atomic update, and wake last; or list it if it is safe"));
         });
 
-        assertThat(problems).withFailMessage("see %s:%n%s", SharedClasses.FILE, String.join("\n", problems)).isEmpty();
+        assertThat(problems)
+                .withFailMessage("see %s:%n%s", SharedClasses.FILE, String.join("\n", problems))
+                .isEmpty();
         classes.forEach(type -> listed.remove(SharedClasses.outerOf(type.name)));
         assertThat(listed).as("listed classes that do not exist").isEmpty();
     }
@@ -53,8 +55,11 @@ class SharedFieldsTest {
         for (String module : MODULES) {
             var root = Path.of("../..", module, "src/main/java");
             try (var files = Files.walk(root)) {
-                for (var file : files.filter(each -> each.getFileName().toString().matches("\\w+\\.java")).toList()) {
-                    addWithNested(root.relativize(file).toString().replace('\\', '/').replace(".java", ""), classes);
+                for (var file : files.filter(
+                                each -> each.getFileName().toString().matches("\\w+\\.java"))
+                        .toList()) {
+                    addWithNested(
+                            root.relativize(file).toString().replace('\\', '/').replace(".java", ""), classes);
                 }
             }
         }

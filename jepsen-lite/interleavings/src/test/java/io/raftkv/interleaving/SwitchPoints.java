@@ -56,14 +56,17 @@ final class SwitchPoints implements ClassFileTransformer {
     private static Instrumentation restricted(Instrumentation jvm) {
         return Stubs.proxy(Instrumentation.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "addTransformer" -> method.invoke(jvm, new SwitchPoints(), true);
-            case "isModifiableClass" -> isControlled(((Class<?>) arguments[0]).getName()) && (boolean) method.invoke(jvm, arguments);
+            case "isModifiableClass" ->
+                isControlled(((Class<?>) arguments[0]).getName()) && (boolean) method.invoke(jvm, arguments);
             default -> method.invoke(jvm, arguments);
         });
     }
 
     private static boolean isControlled(String name) {
         String outer = SharedClasses.outerOf(name);
-        return SHARED.contains(outer) || ALWAYS.matcher(outer).matches() || LINCHECK.isEagerlyInstrumentedClass$jvm_agent(name);
+        return SHARED.contains(outer)
+                || ALWAYS.matcher(outer).matches()
+                || LINCHECK.isEagerlyInstrumentedClass$jvm_agent(name);
     }
 
     @Override
@@ -71,12 +74,14 @@ final class SwitchPoints implements ClassFileTransformer {
         if (name == null || !isControlled(name.replace('/', '.'))) {
             return null;
         }
-        return LINCHECK.transform(loader, name, loaded, domain, name.startsWith("io/raftkv/") ? withStrictParking(code) : code);
+        return LINCHECK.transform(
+                loader, name, loaded, domain, name.startsWith("io/raftkv/") ? withStrictParking(code) : code);
     }
 
     private static byte[] withStrictParking(byte[] code) {
         var writer = new ClassWriter(0);
-        var names = new SimpleRemapper(Opcodes.ASM9, "java/util/concurrent/locks/LockSupport", "io/raftkv/interleaving/Signal");
+        var names = new SimpleRemapper(
+                Opcodes.ASM9, "java/util/concurrent/locks/LockSupport", "io/raftkv/interleaving/Signal");
         new ClassReader(code).accept(new ClassRemapper(writer, names), 0);
         return writer.toByteArray();
     }

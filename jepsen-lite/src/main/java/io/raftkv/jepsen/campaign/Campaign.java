@@ -2,7 +2,6 @@ package io.raftkv.jepsen.campaign;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Optional;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.process.HarnessException;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -112,14 +112,18 @@ public final class Campaign {
      */
     public void interleave(LongFunction<TestSpec> tests, int turnsAtOnce, Worlds worker) {
         sequences = new SequenceTurns(
-                turn -> runSequence(worker, tests.apply(turn)), turnsAtOnce, requireNonNull(options.within()), this::elapsed);
+                turn -> runSequence(worker, tests.apply(turn)),
+                turnsAtOnce,
+                requireNonNull(options.within()),
+                this::elapsed);
     }
 
     private void runSequence(Worlds worker, TestSpec test) {
         try {
             perform(worker, Plan.of(test));
         } catch (HarnessException | UncheckedIOException impossible) {
-            tally.addIncident(test.workload() + ": " + impossible.getMessage() + "; --world sim searches without sequences");
+            tally.addIncident(
+                    test.workload() + ": " + impossible.getMessage() + "; --world sim searches without sequences");
             requireNonNull(sequences).end();
         }
     }
@@ -255,8 +259,7 @@ public final class Campaign {
                 .filter(second -> !second.result().isGood())
                 .forEach(second -> note(report.keepIncident(second)));
         String kind = first.isSequence() ? " of a sequence" : realRuns == null ? "" : " with real processes";
-        tally.addIncident("seed " + result.spec().seed() + kind + ": "
-                + first.reason());
+        tally.addIncident("seed " + result.spec().seed() + kind + ": " + first.reason());
         return first.result(result);
     }
 

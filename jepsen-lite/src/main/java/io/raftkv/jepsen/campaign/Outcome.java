@@ -26,7 +26,13 @@ public record Outcome(TestResult result) {
     /** One line with the result and the real time that the run took. */
     public void printSummary(PrintWriter out, double seconds) {
         if (!result.spec().sequence().isEmpty()) {
-            out.printf("seed %d: %s; %s, %d steps, %.1f s%n", result.spec().seed(), word(), result.spec().workload(), result.history().operations().size(), seconds);
+            out.printf(
+                    "seed %d: %s; %s, %d steps, %.1f s%n",
+                    result.spec().seed(),
+                    word(),
+                    result.spec().workload(),
+                    result.history().operations().size(),
+                    seconds);
             return;
         }
         out.printf(

@@ -1,9 +1,10 @@
 package io.raftkv.jepsen.campaign;
 
+import java.time.Duration;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import java.util.function.LongConsumer;
-import java.time.Duration;
+
 /**
  * Decides when a thread of a search runs a sequence instead of a simulation. Sequences run one at a time. The first ones follow each other
  * at once, because each reaches code that nothing before it has; later ones get half of one thread's time. Thread-safe.

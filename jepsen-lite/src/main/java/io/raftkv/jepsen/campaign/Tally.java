@@ -78,7 +78,7 @@ final class Tally {
 
     synchronized String counts() {
         return good + " of " + runs + " runs were good, " + operations + " operations"
- + (sequences == 0 || sequences == runs ? "" : "; " + sequences + " of the runs were sequences");
+                + (sequences == 0 || sequences == runs ? "" : "; " + sequences + " of the runs were sequences");
     }
 
     /** The seed and the reason of the last run that was not good; empty if there was none. */

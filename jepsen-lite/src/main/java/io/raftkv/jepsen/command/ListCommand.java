@@ -1,11 +1,11 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.sequence.worker.SequenceKind;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.selftest.SelfTest;
+import io.raftkv.jepsen.sequence.worker.SequenceKind;
 import io.raftkv.jepsen.workload.Workloads;
 import picocli.CommandLine.Command;
 

@@ -1,8 +1,5 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.sequence.worker.SequenceKind;
-import java.util.Collections;
-import io.raftkv.jepsen.sequence.worker.Worker;
 import io.raftkv.jepsen.campaign.Campaign;
 import io.raftkv.jepsen.campaign.Coverage;
 import io.raftkv.jepsen.campaign.RunReport;
@@ -24,6 +21,8 @@ import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.selftest.SelfTest;
+import io.raftkv.jepsen.sequence.worker.SequenceKind;
+import io.raftkv.jepsen.sequence.worker.Worker;
 import io.raftkv.jepsen.system.SystemDescription;
 import io.raftkv.jepsen.system.SystemFile;
 import io.raftkv.jepsen.system.SystemWorld;
@@ -33,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
@@ -157,7 +157,8 @@ final class RunCommand extends Subcommand {
             names = "--sequence",
             split = ",",
             paramLabel = "KIND",
-            description = "run only sequences of these kinds: random steps against real servers in virtual time; see list")
+            description =
+                    "run only sequences of these kinds: random steps against real servers in virtual time; see list")
     private List<String> sequences = List.of();
 
     /** Where runs of etcd-like servers leave their output; null to discard it. */
@@ -246,7 +247,8 @@ final class RunCommand extends Subcommand {
                 throw badUsage(option.longestName() + ": not with --sequence, which draws its own servers and faults");
             }
         }
-        if (sequences.isEmpty() || !command().getParseResult().matchedPositionals().isEmpty()) {
+        if (sequences.isEmpty()
+                || !command().getParseResult().matchedPositionals().isEmpty()) {
             throw badUsage("--sequence takes kinds that are separated by commas; see list");
         }
         if (within != null && isGiven("--runs")) {
@@ -254,10 +256,14 @@ final class RunCommand extends Subcommand {
         }
         var kinds = validated(() -> sequences.stream().map(SequenceKind::named).toList());
         LongFunction<TestSpec> tests = seed -> SequenceKind.inTurn(kinds, flags.seed(), seed - flags.seed());
-        Campaign campaign = searchOf("raftkv", flags.seed(), within, Coverage.ofRandom(List.of()).workloads(workloadsOf(kinds)));
+        Campaign campaign = searchOf(
+                "raftkv", flags.seed(), within, Coverage.ofRandom(List.of()).workloads(workloadsOf(kinds)));
         try (var worker = new Worker(List.of())) {
             return within == null
-                    ? campaign.runEach(worker::open, seed -> Plan.of(tests.apply(seed)), Math.clamp((long) runs * kinds.size(), 1, Integer.MAX_VALUE))
+                    ? campaign.runEach(
+                            worker::open,
+                            seed -> Plan.of(tests.apply(seed)),
+                            Math.clamp((long) runs * kinds.size(), 1, Integer.MAX_VALUE))
                     : campaign.search(worker::open, tests, 1);
         }
     }
@@ -466,7 +472,8 @@ final class RunCommand extends Subcommand {
         }
         // Two rounds try each kind with and without TLS. A single thread must also simulate meanwhile.
         int turnsAtOnce = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
-        campaign.interleave(turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn), turnsAtOnce, quiet(worker::open));
+        campaign.interleave(
+                turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn), turnsAtOnce, quiet(worker::open));
     }
 
     private RunReport reportOfRun(String moreFlags) {

@@ -31,8 +31,17 @@ public record FaultAim(List<String> kinds) {
 
     /** The kinds that need a working cluster. Those that leave it working come first. */
     private static final List<String> NEED_SERVICE = List.of(
-            "compact", "no-space", "defragment", "overload", "membership", "membership-many", "transfer-leader",
-            "disk-torn-write", "disk-corrupt", "primaries", "short-reigns");
+            "compact",
+            "no-space",
+            "defragment",
+            "overload",
+            "membership",
+            "membership-many",
+            "transfer-leader",
+            "disk-torn-write",
+            "disk-corrupt",
+            "primaries",
+            "short-reigns");
 
     /** Together with other faults, these may keep clients from ever getting an answer. */
     private static final Set<String> STOP_ALL = Set.of("kill-all", "power-loss-all", "rolling-restart");
@@ -41,7 +50,14 @@ public record FaultAim(List<String> kinds) {
     public static int fewestServers(String kind) {
         return switch (kind) {
             case "majorities-ring", "bridge", "disk-corrupt", "membership-many" -> 3;
-            case "slow-link", "late-messages", "backlog", "lossy-link", "reorder", "duplicate", "throttle", "short-reigns" -> 2;
+            case "slow-link",
+                    "late-messages",
+                    "backlog",
+                    "lossy-link",
+                    "reorder",
+                    "duplicate",
+                    "throttle",
+                    "short-reigns" -> 2;
             default -> Nemeses.canAffect(kind, 1) ? 1 : 2;
         };
     }
@@ -76,17 +92,23 @@ public record FaultAim(List<String> kinds) {
         steps.set(0, new Step(first.at(), first.nemesis(), first.phase(), possible(first.fault(), servers)));
         int turn = NEED_SERVICE.stream().filter(kinds::contains).toList().indexOf(first.nemesis());
         return new Schedule(steps)
-                .laterBy(turn < 0 ? WARM_UP : ELECTED.plus(BETWEEN_KINDS.multipliedBy(turn)).minus(first.at()));
+                .laterBy(
+                        turn < 0
+                                ? WARM_UP
+                                : ELECTED.plus(BETWEEN_KINDS.multipliedBy(turn)).minus(first.at()));
     }
 
     private static Fault possible(Fault fault, int servers) {
         long id = servers + 1L;
         return switch (fault) {
             case Fault.Compact any -> new Fault.Compact(0);
-            case Fault.Members(var change) when change.steps().size() > 2 -> // without the addition, a majority is left
+            case Fault.Members(var change)
+            when change.steps().size() > 2 -> // without the addition, a majority is left
                 new Fault.Members(new MembershipChange(change.steps().subList(0, 2), change.safety()));
-            case Fault.Members(var change) when servers <= 2 || addsMemberAgain(change, servers) ->
-                new Fault.Members(MembershipChange.of(new MembershipChange.Step.Join(id, SimulatedCluster.addressOf(id))));
+            case Fault.Members(var change)
+            when servers <= 2 || addsMemberAgain(change, servers) ->
+                new Fault.Members(
+                        MembershipChange.of(new MembershipChange.Step.Join(id, SimulatedCluster.addressOf(id))));
             default -> fault;
         };
     }

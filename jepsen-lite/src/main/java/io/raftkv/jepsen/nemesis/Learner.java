@@ -35,7 +35,8 @@ record Learner() implements Nemesis {
         long id = nodes + 1L;
         var add = new Fault.Members(
                 MembershipChange.of(new MembershipChange.Step.AddLearner(id, SimulatedCluster.addressOf(id))));
-        var cut = new Fault.Partition(PartitionKind.PARTITION_HALF, List.of(Target.Group.LEADERS, new Target.Server(id)));
+        var cut =
+                new Fault.Partition(PartitionKind.PARTITION_HALF, List.of(Target.Group.LEADERS, new Target.Server(id)));
         boolean stopsClock = random.nextInt(RUNS_PER_RIGHT_CLOCK) > 0;
         var steps = new ArrayList<Step>();
         // The request fails without a leader, and changes nothing once it has succeeded.

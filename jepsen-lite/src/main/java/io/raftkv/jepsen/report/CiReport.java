@@ -51,7 +51,10 @@ public final class CiReport {
                 .map(finding -> finding.verdict().conclusion() + ": " + finding.check() + ": "
                         + finding.verdict().explanation())
                 .collect(Collectors.joining("\n", "", "\nagain: " + again));
-        String name = "seed " + result.spec().seed() + ": " + result.spec().workload() + (result.spec().sequence().isEmpty() ? " under " + result.spec().nemesis() : "");
+        String name = "seed " + result.spec().seed() + ": " + result.spec().workload()
+                + (result.spec().sequence().isEmpty()
+                        ? " under " + result.spec().nemesis()
+                        : "");
         String element = result.isGood() ? "" : result.isViolated() ? "failure" : "skipped";
         rows.add(new Row(name, result.conclusion().toString(), element, seconds, details));
     }

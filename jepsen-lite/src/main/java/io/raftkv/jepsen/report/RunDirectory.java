@@ -82,7 +82,8 @@ public final class RunDirectory {
             Path file) {
         Map<String, String> configuration = configuration(saved);
         configuration.putAll(facts);
-        String title = result.spec().workload() + (result.spec().sequence().isEmpty() ? " under " + saved.plan().faults() : "");
+        String title = result.spec().workload()
+                + (result.spec().sequence().isEmpty() ? " under " + saved.plan().faults() : "");
         KeyVersions versions = StoreViolation.versions(result.findings(), result.history(), retelling);
         return new ReportInput(
                 title,
@@ -127,11 +128,11 @@ public final class RunDirectory {
         }
         configuration.put("workload", spec.workload());
         if (spec.sequence().isEmpty()) {
-        configuration.put("nemesis", spec.nemesis());
-        configuration.put("nodes", Integer.toString(spec.nodes()));
-        configuration.put("clients", Integer.toString(spec.clients()));
-        configuration.put("rate", spec.rate() + "/s");
-        configuration.put("time", spec.time().toMillis() / 1e3 + " s");
+            configuration.put("nemesis", spec.nemesis());
+            configuration.put("nodes", Integer.toString(spec.nodes()));
+            configuration.put("clients", Integer.toString(spec.clients()));
+            configuration.put("rate", spec.rate() + "/s");
+            configuration.put("time", spec.time().toMillis() / 1e3 + " s");
         }
         configuration.put("seed", Long.toString(spec.seed()));
         configuration.put("Java", Runtime.version().toString());

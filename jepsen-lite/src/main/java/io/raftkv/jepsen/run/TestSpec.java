@@ -203,9 +203,12 @@ public record TestSpec(
         for (Nemesis one : Nemeses.parse(nemesis)) {
             var random = new SplittableRandom(seed * 31 + one.name().hashCode());
             schedule = schedule.and(
-                    conditions == Conditions.DRAWN && !one.name().equals(FaultAim.LEARNER) // its cuts must outlast an election
+                    conditions == Conditions.DRAWN
+                                    && !one.name().equals(FaultAim.LEARNER) // its cuts must outlast an election
                             ? drawnFaults(one, random, aim)
-                            : program == null ? one.schedule(random, aim.targets(one, nodes), time) : faultsOf(program, one, random));
+                            : program == null
+                                    ? one.schedule(random, aim.targets(one, nodes), time)
+                                    : faultsOf(program, one, random));
         }
         return program == null ? schedule : schedule.stretchedBy(1).withoutMoments();
     }
@@ -265,11 +268,13 @@ public record TestSpec(
     private Schedule drawnFaults(Nemesis nemesis, RandomGenerator random, FaultAim aim) {
         int pace = random.nextInt(1, FASTEST + 1);
         int targets = aim.targets(nemesis, nodes);
-        Schedule faults = nemesis.schedule(random, targets, time.multipliedBy(pace).plus(BEYOND_THE_END))
+        Schedule faults = nemesis.schedule(
+                        random, targets, time.multipliedBy(pace).plus(BEYOND_THE_END))
                 .fasterBy(pace);
         if (workload.equals(KeyspacesWorkload.NAME)) { // its servers postpone a fault that would miss
             boolean waitsForSetup = new SplittableRandom(~seed).nextInt(TESTS_PER_DISTURBED_SETUP) > 0;
-            return faults.laterBy(waitsForSetup ? SETUP_OF_KEYSPACES : Duration.ZERO).until(time);
+            return faults.laterBy(waitsForSetup ? SETUP_OF_KEYSPACES : Duration.ZERO)
+                    .until(time);
         }
         return (program == null ? aim.aim(faults, targets) : faults).until(time);
     }
@@ -286,7 +291,9 @@ public record TestSpec(
 
     private String commandLine(String world, String faults) {
         return tester() + " run "
-                + (sequence().isEmpty() ? arguments(servers(world), faults) : "--sequence " + sequence() + " --seed " + seed);
+                + (sequence().isEmpty()
+                        ? arguments(servers(world), faults)
+                        : "--sequence " + sequence() + " --seed " + seed);
     }
 
     /** The arguments of {@code run} for this test, with these flags for the servers and for the faults. */

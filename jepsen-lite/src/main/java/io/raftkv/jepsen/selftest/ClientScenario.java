@@ -49,7 +49,7 @@ final class ClientScenario {
 
     private static final Duration DELAY = Duration.ofNanos(300_000);
     private static final Duration LAG = Duration.ofMillis(200);
-    
+
     /** Constant delays keep messages in order, as on TCP. A proposal that is overtaken would wait for its timeout. */
     static final LinkConditions IN_ORDER = LinkConditions.GOOD.withDelays(DELAY, DELAY);
 

@@ -128,7 +128,8 @@ final class ClusterScenarios {
         simulation.runUntil(() -> !cluster.leaders().isEmpty(), TIMEOUT);
         return written.map(put -> put.getHeader().getRevision())
                 .flatMap(revision -> cluster.ids().stream()
-                        .filter(id -> id == tested.leader() || tested.followers().contains(id))
+                        .filter(id ->
+                                id == tested.leader() || tested.followers().contains(id))
                         .flatMap(id -> lostWrite(id, revision).stream())
                         .findFirst());
     }
@@ -137,8 +138,8 @@ final class ClusterScenarios {
         return tested.answerTo(server, store -> store.range(Etcd.get(KEY)))
                 .map(read -> read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision())
                 .filter(found -> found != revision)
-                .map(found -> "after a power loss of all servers, S" + server + " has the key " + KEY + " from revision "
-                        + found + ", but its write was acknowledged with revision " + revision);
+                .map(found -> "after a power loss of all servers, S" + server + " has the key " + KEY
+                        + " from revision " + found + ", but its write was acknowledged with revision " + revision);
     }
 
     private Optional<Verdict> end(Optional<String> wrong) {
@@ -148,7 +149,12 @@ final class ClusterScenarios {
 
     private Optional<String> staleLearner(long leader) {
         Optional<Long> learner = cluster.ids().stream()
-                .filter(id -> cluster.isRunning(leader) && cluster.node(leader).raft().configuration().learners().contains(id))
+                .filter(id -> cluster.isRunning(leader)
+                        && cluster.node(leader)
+                                .raft()
+                                .configuration()
+                                .learners()
+                                .contains(id))
                 .findFirst();
         learner.ifPresent(tested::isolate);
         return learner.flatMap(id -> staleAnswer(leader, id));

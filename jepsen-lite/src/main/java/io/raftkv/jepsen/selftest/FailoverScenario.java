@@ -59,7 +59,8 @@ final class FailoverScenario {
 
     /** Carries out the scenario of a seed. */
     static Verdict run(long seed, Build build) {
-        return ScenarioCluster.withNew(seed, ClientScenario.withUsualLimits(build), tested -> new FailoverScenario(tested).run());
+        return ScenarioCluster.withNew(
+                seed, ClientScenario.withUsualLimits(build), tested -> new FailoverScenario(tested).run());
     }
 
     private Verdict run() {
@@ -73,7 +74,8 @@ final class FailoverScenario {
             round("failover/" + keys++);
         }
         return wrong.isEmpty()
-                ? new Verdict.Valid(withoutLeader + " clients began at a server without a leader, and " + duringElection + " during an election")
+                ? new Verdict.Valid(withoutLeader + " clients began at a server without a leader, and " + duringElection
+                        + " during an election")
                 : new Verdict.Invalid(wrong.getFirst());
     }
 
@@ -100,10 +102,14 @@ final class FailoverScenario {
     /** Hits one voter, mostly the leader, and often the learner with it. Returns a description. */
     private String injectFault() {
         long any = random.nextLong(1, LEARNER);
-        long voter = random.nextBoolean() ? any : cluster.leaders().stream().findFirst().orElse(any);
+        long voter = random.nextBoolean()
+                ? any
+                : cluster.leaders().stream().findFirst().orElse(any);
         List<Long> hit = random.nextBoolean() ? List.of(voter) : List.of(voter, LEARNER);
-        List<Long> others = cluster.ids().stream().filter(id -> !hit.contains(id)).toList();
-        String names = (cluster.leaders().contains(voter) ? "the leader S" : "the follower S") + voter
+        List<Long> others =
+                cluster.ids().stream().filter(id -> !hit.contains(id)).toList();
+        String names = (cluster.leaders().contains(voter) ? "the leader S" : "the follower S")
+                + voter
                 + (hit.contains(LEARNER) ? " and the learner S" + LEARNER : "");
         if (random.nextInt(4) == 0) {
             hit.forEach(cluster::crash);
@@ -129,14 +135,17 @@ final class FailoverScenario {
 
     /** Writes a new key, and reads it with another client that begins at the same server. */
     private void writeAndRead(long server, Duration limit) {
-        withoutLeader += cluster.isRunning(server) && cluster.node(server).raft().leader() == 0 ? 1 : 0;
+        withoutLeader +=
+                cluster.isRunning(server) && cluster.node(server).raft().leader() == 0 ? 1 : 0;
         duringElection += cluster.leaders().isEmpty() ? 1 : 0;
         String key = "written/" + keys++;
-        var done = clientAt(server).putAsync(Put.of(key, "1"))
+        var done = clientAt(server)
+                .putAsync(Put.of(key, "1"))
                 .thenCompose(written -> clientAt(server).getAsync(Get.of(key)))
                 .thenAccept(read -> {
                     if (read.pairs().size() != 1 || read.pairs().getFirst().version() != 1) {
-                        throw new IllegalStateException(key + " must have version 1, but the read shows " + read.pairs());
+                        throw new IllegalStateException(
+                                key + " must have version 1, but the read shows " + read.pairs());
                     }
                 });
         expect("a write and a read", server, limit, done);
@@ -155,19 +164,26 @@ final class FailoverScenario {
     }
 
     private KvClient clientAt(long server, Duration timeout) {
-        clients.add(tested.servers().newClient(
-                server,
-                config -> (hasUsers ? config.credentials(ScenarioCluster.USER, ScenarioCluster.PASSWORD) : config).requestTimeout(timeout),
-                method -> CallFaults.GOOD));
+        clients.add(tested.servers()
+                .newClient(
+                        server,
+                        config -> (hasUsers
+                                        ? config.credentials(ScenarioCluster.USER, ScenarioCluster.PASSWORD)
+                                        : config)
+                                .requestTimeout(timeout),
+                        method -> CallFaults.GOOD));
         return clients.getLast();
     }
 
     private void expect(String what, long server, Duration limit, CompletableFuture<?> result) {
         simulation.schedule(limit.toNanos(), () -> {
             if (result.state() != Future.State.SUCCESS) {
-                wrong.add("a client that " + (hasUsers ? "logs in" : "begins") + " at S" + server + " must complete " + what + " within " + limit.toSeconds()
+                wrong.add("a client that " + (hasUsers ? "logs in" : "begins") + " at S" + server + " must complete "
+                        + what + " within " + limit.toSeconds()
                         + " s despite " + fault + ", but "
-                        + (result.state() == Future.State.FAILED ? "fails: " + result.exceptionNow().getMessage() : "still waits")
+                        + (result.state() == Future.State.FAILED
+                                ? "fails: " + result.exceptionNow().getMessage()
+                                : "still waits")
                         + "; leaders: " + cluster.leaders());
             }
         });

@@ -142,7 +142,8 @@ final class MemberScenario {
         } else {
             wrong = tested.answerTo(leader, store -> list(ScenarioCluster.rpcOf(store)))
                     .filter(isMade.negate())
-                    .map(members -> made + "a later linearizable MemberList of S" + leader + " does not show the change: " + textOf(members))
+                    .map(members -> made + "a later linearizable MemberList of S" + leader
+                            + " does not show the change: " + textOf(members))
                     .orElse(null);
         }
         return answer.filter(right -> wrong == null);
@@ -150,7 +151,8 @@ final class MemberScenario {
 
     private static List<String> textOf(List<Member> members) {
         return members.stream()
-                .map(member -> (member.getIsLearner() ? "learner S" : "voter S") + member.getID() + " at " + member.getPeerURLsList())
+                .map(member -> (member.getIsLearner() ? "learner S" : "voter S") + member.getID() + " at "
+                        + member.getPeerURLsList())
                 .toList();
     }
 

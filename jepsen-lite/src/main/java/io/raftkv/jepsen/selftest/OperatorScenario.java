@@ -6,7 +6,6 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireRefusal;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 
-import io.raftkv.jepsen.sequence.ScenarioFailure;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Auth;
 import io.raftkv.client.Credentials;
@@ -34,6 +33,7 @@ import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
 import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.server.backup.command.Kvutl;
 import java.io.ByteArrayOutputStream;

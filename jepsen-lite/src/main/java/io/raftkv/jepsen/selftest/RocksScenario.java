@@ -139,7 +139,10 @@ final class RocksScenario {
                 for (int count = 0; count < 50; count++) {
                     Space space = anySpace();
                     byte[] key = bytes();
-                    requireSame(entry(space, key, store.getDurable(space, key)), entry(space, key, model.get(space, key)), "a value does not count as durable after a flush");
+                    requireSame(
+                            entry(space, key, store.getDurable(space, key)),
+                            entry(space, key, model.get(space, key)),
+                            "a value does not count as durable after a flush");
                 }
                 write(store, model, possible::add);
                 install(store, round);
@@ -152,7 +155,9 @@ final class RocksScenario {
             neighbour.close();
             if (opened.shared() != null) {
                 opened.shared().delete(NEIGHBOUR);
-                requireSame(contents(opened.shared().store(NEIGHBOUR)), List.of(),
+                requireSame(
+                        contents(opened.shared().store(NEIGHBOUR)),
+                        List.of(),
                         "a deleted store comes back with its data");
                 requireSame(contents(store), contents(model), "the deletion of another store has changed the data");
             }
@@ -187,11 +192,11 @@ final class RocksScenario {
         try (ReadView old = store.view()) {
             store.install(
                     index,
-                    view -> requireSame(contents(view), contents(next), "a snapshot has other data than its sender had"));
+                    view -> requireSame(
+                            contents(view), contents(next), "a snapshot has other data than its sender had"));
             requireSame(contents(old), contents(model), "a snapshot has changed a view that was open");
             model = next;
-            requireSame(contents(store), contents(model),
-                    "it has other data than the snapshot that it has installed");
+            requireSame(contents(store), contents(model), "it has other data than the snapshot that it has installed");
             promised("the installation of a snapshot");
         }
         received = null;
@@ -236,7 +241,9 @@ final class RocksScenario {
     private void compareReads(ReadView tested, ReadView right) {
         Space space = anySpace();
         byte[] key = bytes();
-        requireSame(entry(space, key, tested.get(space, key)), entry(space, key, right.get(space, key)),
+        requireSame(
+                entry(space, key, tested.get(space, key)),
+                entry(space, key, right.get(space, key)),
                 "a read returns another value than was written");
         try (Cursor one = tested.cursor(space);
                 Cursor other = right.cursor(space)) {
@@ -250,7 +257,9 @@ final class RocksScenario {
                     default -> Cursor::previous;
                 };
                 isOnEntry = move.test(other);
-                requireSame(move.test(one) ? entry(space, one.key(), one.value()) : List.of(), isOnEntry ? entry(space, other.key(), other.value()) : List.of(),
+                requireSame(
+                        move.test(one) ? entry(space, one.key(), one.value()) : List.of(),
+                        isOnEntry ? entry(space, other.key(), other.value()) : List.of(),
                         "a cursor moves to a wrong entry");
             }
         }
@@ -263,7 +272,8 @@ final class RocksScenario {
 
     private void losePower(String after) {
         for (boolean losesNames : disk.hasNewNames() ? List.of(false, true) : List.of(false)) {
-            var later = new RocksScenario(new SplittableRandom(random.nextLong()), directory.resolve("copy" + crashes++), isShared, null);
+            var later = new RocksScenario(
+                    new SplittableRandom(random.nextLong()), directory.resolve("copy" + crashes++), isShared, null);
             Path copy = later.directory.resolve("store");
             String crash = "if the power fails after " + after + ", ";
             try {

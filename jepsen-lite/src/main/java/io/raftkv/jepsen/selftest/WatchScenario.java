@@ -47,8 +47,10 @@ final class WatchScenario {
 
     void begin() {
         write(WRITES, scenario.random().nextInt(3) == 0 ? scenario.random().nextInt(1, WRITES) : -1);
-        scenario.atEnd(() ->
-                scenario.require(changes.size() >= WRITES / 2, () -> "a cluster without faults has made only " + changes.size() + " changes for " + WRITES + " writes"));
+        scenario.atEnd(() -> scenario.require(
+                changes.size() >= WRITES / 2,
+                () -> "a cluster without faults has made only " + changes.size() + " changes for " + WRITES
+                        + " writes"));
         var possibleFaults = List.of(
                 CallFaults.REFUSED,
                 CallFaults.resetAfterResponses(0),

@@ -1,13 +1,14 @@
 package io.raftkv.jepsen.sequence;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.server.backup.command.Kvutl;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
-import io.raftkv.server.backup.command.Kvutl;
-import java.io.ByteArrayOutputStream;
-import java.io.ByteArrayInputStream;
 import java.util.function.ToIntBiFunction;
-import io.raftkv.client.ctl.Kvctl;
 
 /** The exit status and the output of {@code kvctl} or {@code kvutl}, which run in this JVM. */
 public record CommandResult(String command, int status, String out, String err) {
@@ -22,17 +23,20 @@ public record CommandResult(String command, int status, String out, String err) 
         return of("kvutl", words, (out, err) -> Kvutl.run(words.toArray(String[]::new), out, err));
     }
 
-    private static CommandResult of(String name, List<String> words, ToIntBiFunction<PrintStream, PrintStream> program) {
+    private static CommandResult of(
+            String name, List<String> words, ToIntBiFunction<PrintStream, PrintStream> program) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         int status = program.applyAsInt(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
-        return new CommandResult(name + " " + String.join(" ", words), status, out.toString(UTF_8), err.toString(UTF_8));
+        return new CommandResult(
+                name + " " + String.join(" ", words), status, out.toString(UTF_8), err.toString(UTF_8));
     }
 
     /** Returns the standard output. Throws a {@link ScenarioFailure} for any other exit status. */
     public String require(int expected) {
         if (status != expected) {
-            throw ScenarioFailure.mismatch("the exit status of " + command, status + ", after " + (err + out).strip(), expected);
+            throw ScenarioFailure.mismatch(
+                    "the exit status of " + command, status + ", after " + (err + out).strip(), expected);
         }
         return out;
     }

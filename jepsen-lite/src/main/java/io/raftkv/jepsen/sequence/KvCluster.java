@@ -1,27 +1,28 @@
 package io.raftkv.jepsen.sequence;
 
 import static java.util.Objects.requireNonNull;
-import java.io.Writer;
-import java.util.TreeMap;
-import io.raftkv.client.TlsConfig;
-import io.raftkv.server.config.ServerCommand;
-import io.raftkv.raft.tls.SelfSigned;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.List;
-import io.raftkv.server.KvServer;
-import io.raftkv.client.KvClientConfig;
-import io.raftkv.client.KvClient;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
+
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.TlsConfig;
+import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.server.KvServer;
+import io.raftkv.server.config.ServerCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The servers of {@code kv-server} in a sequence, started with flags as an operator would. They are named {@code n1} and so on, and
@@ -54,7 +55,9 @@ public final class KvCluster implements AutoCloseable {
         this.commonFlags = commonFlags;
         this.directory = Files.createDirectory(run.newPath("cluster"));
         if (hasTls()) {
-            var hosts = IntStream.rangeClosed(1, PeerNetwork.MAX_SERVERS).mapToObj(PeerNetwork::host).toList();
+            var hosts = IntStream.rangeClosed(1, PeerNetwork.MAX_SERVERS)
+                    .mapToObj(PeerNetwork::host)
+                    .toList();
             SelfSigned.create("O=sequence", hosts, Duration.ofDays(365)).write(certificate(), privateKey());
         }
         run.closeAtEnd(this);
@@ -63,7 +66,9 @@ public final class KvCluster implements AutoCloseable {
     /** Creates a cluster of the first {@code size} servers. */
     public static KvCluster start(SequenceRun run, int size, List<String> commonFlags) throws Exception {
         var cluster = new KvCluster(run, commonFlags);
-        run.step("start", () -> cluster.bootstrap(IntStream.rangeClosed(1, size).boxed().toList()));
+        run.step(
+                "start",
+                () -> cluster.bootstrap(IntStream.rangeClosed(1, size).boxed().toList()));
         return cluster;
     }
 
@@ -118,7 +123,9 @@ public final class KvCluster implements AutoCloseable {
     /** The flags that {@code kvutl} needs, too, to write the directory of a server. */
     public List<String> memberFlags(int server) {
         return List.of(
-                "--name=n" + server, "--data-dir=" + dataOf(server), "--initial-advertise-peer-urls=" + peerUrl(server));
+                "--name=n" + server,
+                "--data-dir=" + dataOf(server),
+                "--initial-advertise-peer-urls=" + peerUrl(server));
     }
 
     /** The further flags of one server, which the caller may change before a start. */
@@ -148,8 +155,8 @@ public final class KvCluster implements AutoCloseable {
 
     /** Starts a server in this JVM, and returns when it accepts clients. */
     public static KvServer startServer(List<String> flags) {
-        return KvServer.start(
-                ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter())).orElseThrow());
+        return KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                .orElseThrow());
     }
 
     public void start(int server) {

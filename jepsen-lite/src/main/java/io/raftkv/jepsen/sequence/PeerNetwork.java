@@ -1,18 +1,18 @@
 package io.raftkv.jepsen.sequence;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.Map;
-import java.util.List;
-import io.raftkv.raft.sim.LinkConditions;
-import java.net.InetSocketAddress;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Collection;
-import java.util.ArrayList;
 import io.raftkv.common.FreePorts;
+import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.server.faults.Proxy;
 import io.raftkv.server.faults.Wire;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The addresses of a sequence's servers, which are numbered from 1, and the links between them. {@code virtual-time.c} leads the
@@ -115,7 +115,8 @@ public final class PeerNetwork implements AutoCloseable {
 
     private Stream<Wire> crossing(Collection<Integer> side) {
         return wires.entrySet().stream()
-                .filter(link -> side.contains(link.getKey().getFirst()) != side.contains(link.getKey().getLast()))
+                .filter(link -> side.contains(link.getKey().getFirst())
+                        != side.contains(link.getKey().getLast()))
                 .map(Map.Entry::getValue);
     }
 

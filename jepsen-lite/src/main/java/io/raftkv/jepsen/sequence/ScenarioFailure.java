@@ -1,23 +1,23 @@
 package io.raftkv.jepsen.sequence;
 
-import io.raftkv.client.UnavailableException;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import io.raftkv.client.RequestRefusedException;
-import io.raftkv.client.OutcomeUnknownException;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.List;
 import io.raftkv.client.KvException;
-import java.util.concurrent.ExecutionException;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.Arrays;
+import io.raftkv.client.OutcomeUnknownException;
+import io.raftkv.client.RequestRefusedException;
+import io.raftkv.client.UnavailableException;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.process.HarnessException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Real servers have given a wrong answer, or none. Its methods say where, what was expected, and what was seen. */
 public final class ScenarioFailure extends RuntimeException {
@@ -139,7 +139,9 @@ public final class ScenarioFailure extends RuntimeException {
         } catch (TimeoutException never) {
             throw late(what + " did not come within " + Poll.LIMIT.toSeconds() + " s");
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause ? cause : mismatch(what, failed.getCause(), "success");
+            throw failed.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : mismatch(what, failed.getCause(), "success");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new HarnessException("interrupted", interrupted);

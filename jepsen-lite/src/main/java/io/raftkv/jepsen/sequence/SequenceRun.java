@@ -1,19 +1,20 @@
 package io.raftkv.jepsen.sequence;
 
-import java.util.TreeMap;
-import java.util.SplittableRandom;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.Files;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
-import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import java.util.Collections;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * One run of a sequence: its random choices, files and network, and the record of its steps. Any exception that a step throws is a
  * violation. A seed repeats the choices, but not the order of threads. Other threads may only call {@link #note} and {@link #newPath}.

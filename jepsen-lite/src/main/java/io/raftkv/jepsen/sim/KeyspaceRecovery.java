@@ -80,8 +80,10 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
         var replicas = replicasOf(keyspace);
         return leaderAmong(replicas)
                 .map(leader -> keyspace.replica(leader.self()))
-                .map(leader -> ", but " + nameOf(keyspace) + " has a leader on S" + leader.machine() + " and replicas on "
-                        + replicas.keySet().stream().map(id -> "S" + id).toList() + ", so the route to them may be stale")
+                .map(leader ->
+                        ", but " + nameOf(keyspace) + " has a leader on S" + leader.machine() + " and replicas on "
+                                + replicas.keySet().stream().map(id -> "S" + id).toList()
+                                + ", so the route to them may be stale")
                 .orElse(", and no replica of " + nameOf(keyspace) + " leads");
     }
 
@@ -153,7 +155,10 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 return flaw("behind", there + " that does not run");
             }
             if (store.node().status().appliedIndex() != leader.lastLogIndex()) {
-                return flaw("behind", there + " that has applied " + store.node().status().appliedIndex() + " of the leader's " + leader.lastLogIndex() + " entries");
+                return flaw(
+                        "behind",
+                        there + " that has applied " + store.node().status().appliedIndex() + " of the leader's "
+                                + leader.lastLogIndex() + " entries");
             }
         }
         return Optional.empty();

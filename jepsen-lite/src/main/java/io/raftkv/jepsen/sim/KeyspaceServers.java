@@ -240,11 +240,13 @@ final class KeyspaceServers implements Servers<Attempt> {
         for (String label : recovered) {
             Store store = store(server, label);
             reached = reached.thenCompose(done -> store.range(Etcd.get("route"))
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new IllegalStateException(
-                            "a read fails with '" + RaftNode.causeOf(failure).getMessage() + "'" + whyUnserved(label)))));
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(new IllegalStateException("a read fails with '"
+                                    + RaftNode.causeOf(failure).getMessage() + "'" + whyUnserved(label)))));
         }
         Store store = store(server, recovered.get((int) (server % recovered.size())));
-        return reached.thenCompose(done -> new SmokeCheck(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
+        return reached.thenCompose(
+                done -> new SmokeCheck(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
     }
 
     @Override
@@ -254,7 +256,9 @@ final class KeyspaceServers implements Servers<Attempt> {
 
     private String whyUnserved(String label) {
         Keyspace keyspace = catalog.keyspace(groupsByLabel.getOrDefault(label, 0L));
-        return keyspace == null ? "" : new KeyspaceRecovery(simulation, this, BooleanSupplier::getAsBoolean).whyUnserved(keyspace);
+        return keyspace == null
+                ? ""
+                : new KeyspaceRecovery(simulation, this, BooleanSupplier::getAsBoolean).whyUnserved(keyspace);
     }
 
     @Override

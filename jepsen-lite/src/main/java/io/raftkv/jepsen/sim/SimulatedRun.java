@@ -411,7 +411,8 @@ public final class SimulatedRun<A extends Invocation> {
             if (!recovery.await(reader.untilItSucceeds(read))) {
                 return new Verdict.Invalid(
                         "a final " + read.function() + " did not succeed within " + Recovery.LIMIT.toSeconds()
-                                + " s, with every server running" + Examination.lastError(history()) + servers.whyUnserved(read),
+                                + " s, with every server running" + Examination.lastError(history())
+                                + servers.whyUnserved(read),
                         Set.of("no final read"),
                         List.of());
             }

@@ -191,7 +191,13 @@ class CampaignTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"sequence, 1, VIOLATION", "recovery, 2, VIOLATION", "recovery, 1, UNKNOWN", "impossible, 1, UNKNOWN", "sequence, 0, GOOD"})
+    @CsvSource({
+        "sequence, 1, VIOLATION",
+        "recovery, 2, VIOLATION",
+        "recovery, 1, UNKNOWN",
+        "impossible, 1, UNKNOWN",
+        "sequence, 0, GOOD"
+    })
     void aSearchIsOnlyGoodIfAllItsSequencesAre(String check, int failures, Conclusion expected) throws Exception {
         var clock = new AtomicLong();
         var options = new Campaign.Options(1, Duration.ofMinutes(10), true, false);

@@ -1,14 +1,15 @@
 package io.raftkv.jepsen.campaign;
 
-import org.junit.jupiter.api.Test;
-import io.raftkv.jepsen.sequence.SequenceRun;
-import java.util.function.LongConsumer;
-import java.util.concurrent.locks.LockSupport;
-import java.util.List;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.sequence.SequenceRun;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
 
 class SequenceTurnsTest {
     private final List<Long> starts = new ArrayList<>();

@@ -45,13 +45,13 @@ final class RareMistakes {
                                     "if (verdict == Verdict.UNKNOWN || !departure.isPossible() ||"))
                     .foundBy(3),
             Mutant.of(
-                    "a leader of three voters takes a learner's read for its confirmation",
-                    Trial.of("register", "learner"),
-                    10,
-                    ofCore(
-                            "core.ReadRounds",
-                            "raft.configuration().isMajority(server -> server == raft.self() || server == read.from())",
-                            "raft.configuration().voters().size() <= 3"))
+                            "a leader of three voters takes a learner's read for its confirmation",
+                            Trial.of("register", "learner"),
+                            10,
+                            ofCore(
+                                    "core.ReadRounds",
+                                    "raft.configuration().isMajority(server -> server == raft.self() || server == read.from())",
+                                    "raft.configuration().voters().size() <= 3"))
                     .foundBy(2),
             Mutant.of(
                             "a retried write forgets the doubt about an earlier attempt",

@@ -3,38 +3,26 @@ package io.raftkv.jepsen.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import org.junit.jupiter.api.condition.OS;
-import java.util.concurrent.TimeUnit;
-import java.util.Set;
 import io.raftkv.jepsen.command.JepsenLite;
-import java.util.HashSet;
 import java.io.File;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import java.util.Arrays;
-import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.process.ProcessDraw;
-import io.raftkv.jepsen.process.ProcessOptions;
-import io.raftkv.jepsen.process.ProcessOptions.ClockKind;
-import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
-import io.raftkv.jepsen.process.ProcessTrial;
-import io.raftkv.jepsen.process.RealRuns;
-import io.raftkv.jepsen.run.TestResult;
-import io.raftkv.jepsen.run.TestResult.Finding;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -94,7 +82,11 @@ class SearchForMistakesTest {
             search.destroy();
             search.waitFor();
         }
-        String again = AGAIN.matcher(Files.readString(output)).results().findFirst().orElseThrow().group(1);
+        String again = AGAIN.matcher(Files.readString(output))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
         if (!PASSED.contains(again)) {
             assertThat(start("", again, OUTPUTS.resolve("unchanged.log")).waitFor())
                     .as("the exit status of %s with the unchanged code", again)
@@ -114,7 +106,10 @@ class SearchForMistakesTest {
                 firstOnClassPath + System.getProperty("java.class.path"),
                 JepsenLite.class.getName()));
         command.addAll(List.of(arguments.split(" ")));
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
     }
 
     /** The user and system time of a process and of its children that have ended: fields 14 to 17 in proc_pid_stat(5). */
@@ -122,7 +117,10 @@ class SearchForMistakesTest {
         try {
             String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
             String[] fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-            return MILLIS_PER_TICK * Arrays.stream(fromThird, 11, 15).mapToLong(Long::parseLong).sum();
+            return MILLIS_PER_TICK
+                    * Arrays.stream(fromThird, 11, 15)
+                            .mapToLong(Long::parseLong)
+                            .sum();
         } catch (IOException ended) {
             return 0;
         }

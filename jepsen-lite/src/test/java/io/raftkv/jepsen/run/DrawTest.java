@@ -39,17 +39,22 @@ class DrawTest {
     @Test
     void everyFaultMeetsALearnerInAFairShareOfItsTests() {
         var tests = LongStream.range(0, 4_000)
-                .mapToObj(seed -> Nemeses.names(new Draw("bank", null).test(seed).nemesis()))
+                .mapToObj(
+                        seed -> Nemeses.names(new Draw("bank", null).test(seed).nemesis()))
                 .toList();
         for (String kind : new Draw("bank", null).kinds()) {
             var withKind = tests.stream().filter(kinds -> kinds.contains(kind)).toList();
-            assertThat(withKind).as(kind).filteredOn(kinds -> kinds.contains("learner")).hasSizeGreaterThan(withKind.size() / 8);
+            assertThat(withKind)
+                    .as(kind)
+                    .filteredOn(kinds -> kinds.contains("learner"))
+                    .hasSizeGreaterThan(withKind.size() / 8);
         }
     }
 
     @Test
     void otherFaultsHitTheLearnerToo() {
-        assertThat(TestSpec.of("bank", "rolling-restart+learner", 1).schedule().toString()).contains("kill S4");
+        assertThat(TestSpec.of("bank", "rolling-restart+learner", 1).schedule().toString())
+                .contains("kill S4");
     }
 
     @Test

@@ -21,11 +21,14 @@ class UnservedKeyspaceTest {
         var unreachable = (Store) Proxy.newProxyInstance(
                 Store.class.getClassLoader(),
                 new Class<?>[] {Store.class},
-                (proxy, method, arguments) -> CompletableFuture.failedFuture(new NotDoneException("etcdserver: no leader")));
+                (proxy, method, arguments) ->
+                        CompletableFuture.failedFuture(new NotDoneException("etcdserver: no leader")));
         var build = new Build() {
             @Override
             public Store frontEnd(Store usual, MvccStore store) {
-                return store.catalog().keyspaces().isEmpty() ? unreachable : usual; // only the first keyspace has a catalog
+                return store.catalog().keyspaces().isEmpty()
+                        ? unreachable
+                        : usual; // only the first keyspace has a catalog
             }
         };
         var plan = Plan.of(TestSpec.of("keyspaces", "none", 1).time(Duration.ofSeconds(4)));

@@ -39,7 +39,9 @@ final class Programs {
 
         var kvctl = create("client.ctl.Kvctl", StandardCharsets.UTF_8, InputStream.nullInputStream(), System.out);
         var commandLine = kvctl.getClass().getDeclaredMethod("commandLine", List.class);
-        byName.put("kvctl", ((CommandLine) ReflectionSupport.invokeMethod(commandLine, kvctl, List.of())).getCommandSpec());
+        byName.put(
+                "kvctl",
+                ((CommandLine) ReflectionSupport.invokeMethod(commandLine, kvctl, List.of())).getCommandSpec());
 
         add("exercise", create("raft.exercise.command.ExerciseCommand", new PrintWriter(new StringWriter())));
         add("kvutl", create("server.backup.command.Kvutl"));

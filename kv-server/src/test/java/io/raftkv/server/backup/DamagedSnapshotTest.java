@@ -74,7 +74,10 @@ class DamagedSnapshotTest implements FuzzTarget {
         }
         var name = ByteString.copyFromUtf8("a");
         var user = User.newBuilder().setName(name).addRoles("a").build();
-        var role = Role.newBuilder().setName(name).addKeyPermission(Permission.newBuilder().setKey(name)).build();
+        var role = Role.newBuilder()
+                .setName(name)
+                .addKeyPermission(Permission.newBuilder().setKey(name))
+                .build();
         parts.addAll(List.of(Buckets.AUTH_USERS.getBytes(UTF_8), name.toByteArray(), user.toByteArray()));
         parts.addAll(List.of(Buckets.AUTH_ROLES.getBytes(UTF_8), name.toByteArray(), role.toByteArray()));
         return List.of(FuzzTarget.join(parts));
@@ -97,8 +100,13 @@ class DamagedSnapshotTest implements FuzzTarget {
         Files.delete(file);
         RESTORE.fill(copy, TestSnapshots.save(store, file), MAX_VALUE_BYTES);
         var everything = ByteString.copyFromUtf8("\0");
-        var all = RangeRequest.newBuilder().setKey(everything).setRangeEnd(everything).build();
-        assertThat(new MvccStore(copy).range(all)).as("the keys after another restore").isEqualTo(store.range(all));
+        var all = RangeRequest.newBuilder()
+                .setKey(everything)
+                .setRangeEnd(everything)
+                .build();
+        assertThat(new MvccStore(copy).range(all))
+                .as("the keys after another restore")
+                .isEqualTo(store.range(all));
         return true;
     }
 

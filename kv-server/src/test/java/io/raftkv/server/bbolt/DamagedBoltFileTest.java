@@ -43,14 +43,17 @@ class DamagedBoltFileTest implements FuzzTarget {
         BoltFile.of(new TreeMap<>(Map.of("a", entries, "b", Entries.NONE))).writeTo(file);
         var pages = new ArrayList<>(FuzzTarget.pages(file.toByteArray(), BoltFile.PAGE_BYTES));
         byte[] tree = FuzzTarget.join(pages);
-        byte[] inline = ByteBuffer.allocate(64).put(BoltFormat.BUCKET_BYTES, leaf(0, 0, new byte[] {1})).array();
+        byte[] inline = ByteBuffer.allocate(64)
+                .put(BoltFormat.BUCKET_BYTES, leaf(0, 0, new byte[] {1}))
+                .array();
         pages.set(pages.size() - 1, leaf(pages.size() - 1, BoltFormat.IS_BUCKET, inline));
         return List.of(tree, FuzzTarget.join(pages));
     }
 
     private static byte[] leaf(long id, int flags, byte[] value) throws IOException {
         var page = new ByteArrayOutputStream();
-        new PageWriter(page, id).write(BoltFormat.LEAF, List.of(new Element(new byte[] {'k'}, flags, 0, value.length, value)));
+        new PageWriter(page, id)
+                .write(BoltFormat.LEAF, List.of(new Element(new byte[] {'k'}, flags, 0, value.length, value)));
         return FuzzTarget.pages(page.toByteArray(), BoltFile.PAGE_BYTES).getFirst();
     }
 

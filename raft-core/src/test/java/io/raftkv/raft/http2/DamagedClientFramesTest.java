@@ -49,7 +49,8 @@ class DamagedClientFramesTest implements FuzzTarget {
                         FrameInput.frame(Http2FrameTypes.DATA, 0, 1, RawClient.framed(1, zipped.toByteArray())),
                         FrameInput.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 3, page),
                         FrameInput.message(0, 3),
-                        FrameInput.frame(Http2FrameTypes.HEADERS, FrameInput.LAST_HEADERS, 3, HeaderBlocks.of("a", "b")),
+                        FrameInput.frame(
+                                Http2FrameTypes.HEADERS, FrameInput.LAST_HEADERS, 3, HeaderBlocks.of("a", "b")),
                         FrameInput.frame(Http2FrameTypes.RST_STREAM, 0, 1, new byte[Integer.BYTES]))));
     }
 

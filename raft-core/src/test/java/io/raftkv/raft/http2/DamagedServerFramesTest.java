@@ -33,7 +33,8 @@ class DamagedServerFramesTest implements FuzzTarget {
 
     @Test
     void binaryHeaderThatIsNotBase64FailsTheCallWithAReason() {
-        var call = new Client().call(FuzzTarget.join(List.of(FrameInput.SETTINGS, trailers(1, HeaderBlocks.of("a-bin", "?")))));
+        var call = new Client()
+                .call(FuzzTarget.join(List.of(FrameInput.SETTINGS, trailers(1, HeaderBlocks.of("a-bin", "?")))));
 
         assertThat(call.ends).extracting(Status::getDescription).containsExactly("a header is malformed");
     }

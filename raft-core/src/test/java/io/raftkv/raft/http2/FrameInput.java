@@ -31,8 +31,11 @@ final class FrameInput {
     private FrameInput() {}
 
     static byte[] frame(int type, int flags, int stream, byte[] payload) {
-        return ByteBufUtil.getBytes(
-                Unpooled.buffer().writeByte(type).writeByte(flags).writeInt(stream).writeBytes(payload));
+        return ByteBufUtil.getBytes(Unpooled.buffer()
+                .writeByte(type)
+                .writeByte(flags)
+                .writeInt(stream)
+                .writeBytes(payload));
     }
 
     static byte[] message(int flags, int stream) {
@@ -58,11 +61,14 @@ final class FrameInput {
             byte[] frame = Arrays.copyOf(part, Math.max(part.length, HEAD_BYTES));
             int filling = (frame[0] & FILLED) == 0 ? 0 : Math.max(0, HEAD_BYTES + Frames.MAX_PAYLOAD - frame.length);
             frame[0] = (byte) (frame[0] & ~FILLED);
-            wire.writeMedium(frame.length + filling - HEAD_BYTES).writeBytes(frame).writeBytes(new byte[filling]);
+            wire.writeMedium(frame.length + filling - HEAD_BYTES)
+                    .writeBytes(frame)
+                    .writeBytes(new byte[filling]);
         }
         int bytesPerRead = Math.ceilDiv(wire.readableBytes(), 1 + input.length % MAX_READS);
         while (wire.isReadable() && channel.isOpen()) {
-            channel.writeInbound(channel.alloc().buffer().writeBytes(wire, Math.min(bytesPerRead, wire.readableBytes())));
+            channel.writeInbound(
+                    channel.alloc().buffer().writeBytes(wire, Math.min(bytesPerRead, wire.readableBytes())));
             channel.pipeline().fireChannelReadComplete(); // a socket does so even if the read has closed it
             afterRead.run();
         }

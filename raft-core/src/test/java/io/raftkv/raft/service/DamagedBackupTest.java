@@ -59,7 +59,8 @@ class DamagedBackupTest implements FuzzTarget {
     void impossiblePathIsRefused(String path, @TempDir Path directory) throws Exception {
         String backup = new String(backupOf(new FileState(), directory), ISO_8859_1);
 
-        assertThat(check(backup.replace("db/table", path).getBytes(ISO_8859_1), directory)).isFalse();
+        assertThat(check(backup.replace("db/table", path).getBytes(ISO_8859_1), directory))
+                .isFalse();
     }
 
     @Override
@@ -70,7 +71,8 @@ class DamagedBackupTest implements FuzzTarget {
     private static byte[] backupOf(InMemoryStateMachine.State<ByteBuffer> state, Path directory) throws IOException {
         var machine = machine(state, directory);
         for (byte kind = 0; kind < 2; kind++) { // registers session 1, and sends its first command
-            var command = ByteBuffer.allocate(49).put("raftkv-s".getBytes(UTF_8)).put(kind);
+            var command =
+                    ByteBuffer.allocate(49).put("raftkv-s".getBytes(UTF_8)).put(kind);
             command.putLong(1).putLong(7).putLong(1).putLong(0).putLong(5);
             machine.state().apply(command.flip());
         }
@@ -79,7 +81,8 @@ class DamagedBackupTest implements FuzzTarget {
         return Files.readAllBytes(directory.resolve("seed"));
     }
 
-    private static StoredStateMachine<ByteBuffer> machine(InMemoryStateMachine.State<ByteBuffer> state, Path directory) {
+    private static StoredStateMachine<ByteBuffer> machine(
+            InMemoryStateMachine.State<ByteBuffer> state, Path directory) {
         Disk disk = state.partOnDisk().isPresent() ? DiskFiles.at(directory) : new SimulatedDisk("new", new Random(1));
         return StoredStateMachine.of(disk, new ClientSessions(state));
     }

@@ -66,14 +66,20 @@ class DamagedJournalTest implements FuzzTarget {
         var storage = StoredServer.open(disk);
         storage.write(List.of(new Write.TermAndVote(3, 0)));
         try {
-            Journal.open(host, IDENTITY, SMALL_SEGMENTS, JournaledLog.open(disk, storage)::recover).close();
+            Journal.open(host, IDENTITY, SMALL_SEGMENTS, JournaledLog.open(disk, storage)::recover)
+                    .close();
         } catch (StorageException refused) {
             assertThat(refused).hasMessageContaining(disk.describe());
             return false;
         }
         DamagedLogTest.assertWorks(storage, disk);
         host.losePower();
-        Journal.open(host, IDENTITY, SMALL_SEGMENTS, again -> assertThat(again).as("batches after recovery").isEmpty()).close();
+        Journal.open(
+                        host,
+                        IDENTITY,
+                        SMALL_SEGMENTS,
+                        again -> assertThat(again).as("batches after recovery").isEmpty())
+                .close();
         return true;
     }
 }

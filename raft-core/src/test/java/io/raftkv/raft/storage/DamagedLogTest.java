@@ -42,7 +42,9 @@ class DamagedLogTest implements FuzzTarget {
             throws IOException {
         var disk = DiskInput.toDisk(DiskInput.changed(seeds(directory).getLast(), file, offset, value));
 
-        assertThatThrownBy(() -> StoredServer.open(disk)).isInstanceOf(StorageException.class).hasMessageContaining("file " + file);
+        assertThatThrownBy(() -> StoredServer.open(disk))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("file " + file);
     }
 
     @Override
@@ -81,14 +83,20 @@ class DamagedLogTest implements FuzzTarget {
         var state = storage.recovered(0);
         assertThat(entries.stream().map(LogEntry::index).toList())
                 .as("the indexes in the log")
-                .isEqualTo(LongStream.rangeClosed(storage.firstIndex(), state.lastLogIndex()).boxed().toList());
+                .isEqualTo(LongStream.rangeClosed(storage.firstIndex(), state.lastLogIndex())
+                        .boxed()
+                        .toList());
         entries.add(StoredServer.entry(state.lastLogIndex() + 1, Math.max(1, state.currentTerm()), "next"));
-        assertThat(entries.stream().map(LogEntry::term).toList()).as("the terms in the log").isSorted();
+        assertThat(entries.stream().map(LogEntry::term).toList())
+                .as("the terms in the log")
+                .isSorted();
         StoredServer.store(storage, List.of(entries.getLast()));
         storage.close();
         disk.losePower();
         try (var restarted = StoredServer.open(disk)) {
-            assertThat(StoredServer.all(restarted)).as("the log after a power loss").isEqualTo(entries);
+            assertThat(StoredServer.all(restarted))
+                    .as("the log after a power loss")
+                    .isEqualTo(entries);
         }
     }
 }

@@ -51,7 +51,10 @@ public final class DiskInput {
             try (var in = DiskFiles.read(disk, path)) {
                 byte[] file = in.readAllBytes();
                 for (byte[] part : hasSectors(path) ? FuzzTarget.pages(file, Sector.BYTES) : List.of(file)) {
-                    parts.add(ByteBuffer.allocate(1 + part.length).put((byte) PATHS.indexOf(path)).put(part).array());
+                    parts.add(ByteBuffer.allocate(1 + part.length)
+                            .put((byte) PATHS.indexOf(path))
+                            .put(part)
+                            .array());
                 }
             }
         }
@@ -112,7 +115,9 @@ public final class DiskInput {
     /** Sets the checksum of a {@link CheckedBlock}. */
     public static void repairBlock(ByteBuffer block) {
         if (block.limit() >= CheckedBlock.CONTENT_AT) {
-            block.putInt(BLOCK_CRC_AT, crc(block.slice(0, BLOCK_CRC_AT), block.slice().position(CheckedBlock.CONTENT_AT)));
+            block.putInt(
+                    BLOCK_CRC_AT,
+                    crc(block.slice(0, BLOCK_CRC_AT), block.slice().position(CheckedBlock.CONTENT_AT)));
         }
     }
 

@@ -288,7 +288,8 @@ public record LeaseChecker(int keys) implements Checker {
     }
 
     private static boolean isOfClock(Event event) {
-        return event.isNemesis() && (event.function().startsWith("clock-")
+        return event.isNemesis()
+                && (event.function().startsWith("clock-")
                         || (event.value() instanceof Map<?, ?> step
                                 && String.valueOf(step.get("fault")).matches("(clock-|heal-clock ).*")));
     }

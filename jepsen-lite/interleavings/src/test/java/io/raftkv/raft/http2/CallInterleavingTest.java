@@ -52,23 +52,25 @@ class CallInterleavingTest {
         private Runnable whenReady = () -> {};
 
         Connection() {
-            var service = ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME).addMethod(METHOD, (call, headers) -> {
-                calls.add(call);
-                return this;
-            });
+            var service = ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+                    .addMethod(METHOD, (call, headers) -> {
+                        calls.add(call);
+                        return this;
+                    });
             var tracers = new OpenCalls(ClientLimits.DEFAULTS, "clients").largeRequests();
             server = new ServerConnection(
                     new ConnectionSettings(1024, 1 << 16, 10, Duration.ZERO, Duration.ZERO, Duration.ZERO),
                     new ServiceRegistry(List.of(service.build()), null, tracers, Context.ROOT));
             var channel = new EmbeddedChannel();
-            server.handlerAdded(Stubs.proxy(ChannelHandlerContext.class, (self, method, arguments) -> switch (method.getName()) {
-                case "executor" -> loop;
-                case "alloc" -> allocator;
-                case "channel" -> channel;
-                case "pipeline" -> channel.pipeline();
-                case "writeAndFlush" -> writeAtomically((ByteBuf) arguments[0]);
-                default -> null;
-            }));
+            server.handlerAdded(Stubs.proxy(
+                    ChannelHandlerContext.class, (self, method, arguments) -> switch (method.getName()) {
+                        case "executor" -> loop;
+                        case "alloc" -> allocator;
+                        case "channel" -> channel;
+                        case "pipeline" -> channel.pipeline();
+                        case "writeAndFlush" -> writeAtomically((ByteBuf) arguments[0]);
+                        default -> null;
+                    }));
             server.decode(server.context(), Http2CodecUtil.connectionPrefaceBuf(), List.of());
             receive(Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
         }
@@ -77,7 +79,9 @@ class CallInterleavingTest {
             while (frames.isReadable()) {
                 int length = frames.readMedium();
                 byte type = frames.readByte();
-                sentFrames.computeIfAbsent(frames.skipBytes(1).readInt(), stream -> new ArrayList<>()).add(type);
+                sentFrames
+                        .computeIfAbsent(frames.skipBytes(1).readInt(), stream -> new ArrayList<>())
+                        .add(type);
                 frames.skipBytes(length);
             }
             frames.release();
@@ -85,14 +89,21 @@ class CallInterleavingTest {
         }
 
         void receive(int type, int flags, int stream, byte[] payload) {
-            var frame = Unpooled.buffer().writeMedium(payload.length).writeByte(type).writeByte(flags).writeInt(stream);
+            var frame = Unpooled.buffer()
+                    .writeMedium(payload.length)
+                    .writeByte(type)
+                    .writeByte(flags)
+                    .writeInt(stream);
             loop.execute(() -> server.decode(server.context(), frame.writeBytes(payload), List.of()));
             loop.execute(server::flush);
             loop.runDue();
         }
 
         ServerCall<WatchRequest, WatchResponse> open(int stream) {
-            receive(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream,
+            receive(
+                    Http2FrameTypes.HEADERS,
+                    Http2Flags.END_HEADERS,
+                    stream,
                     HeaderBlocks.request("http", "localhost", METHOD.getFullMethodName(), new Metadata()));
             calls.getLast().sendHeaders(new Metadata());
             loop.runDue();
@@ -121,7 +132,10 @@ class CallInterleavingTest {
 
         void assertEvents(String... expected) {
             assertThat(events).as("the service's events").containsExactly(expected);
-            assertThat(allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory()).as("unreleased bytes").isZero();
+            assertThat(allocator.metric().usedDirectMemory()
+                            + allocator.metric().usedHeapMemory())
+                    .as("unreleased bytes")
+                    .isZero();
         }
     }
 
@@ -138,7 +152,8 @@ class CallInterleavingTest {
             if (streams == 1) {
                 race.thread(connection.loop::runDue);
             }
-            race.atEnd(() -> ids.forEach(id -> assertThat(connection.sentFrames.get(id)).as("frame types of stream %d", id)
+            race.atEnd(() -> ids.forEach(id -> assertThat(connection.sentFrames.get(id))
+                    .as("frame types of stream %d", id)
                     .startsWith(Http2FrameTypes.HEADERS, Http2FrameTypes.DATA, Http2FrameTypes.HEADERS)));
         });
     }
@@ -149,7 +164,10 @@ class CallInterleavingTest {
             var connection = new Connection();
             var call = connection.open(1);
             var twoEmptyMessages = new byte[10];
-            race.thread(() -> connection.receive(Http2FrameTypes.DATA, 0, 1, twoEmptyMessages), () -> call.request(1), connection.loop::runDue);
+            race.thread(
+                    () -> connection.receive(Http2FrameTypes.DATA, 0, 1, twoEmptyMessages),
+                    () -> call.request(1),
+                    connection.loop::runDue);
             race.thread(() -> call.request(1), connection.loop::runDue);
             race.atEnd(() -> connection.assertEvents("message", "message"));
         });

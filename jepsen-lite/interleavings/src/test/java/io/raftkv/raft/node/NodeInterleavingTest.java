@@ -76,7 +76,9 @@ class NodeInterleavingTest {
             var answers = new ArrayList<CompletableFuture<?>>();
             race.thread(request.to(node, answers), nodes::runDue);
             race.thread(node::close);
-            race.atEnd(() -> assertThat(answers.getFirst()).as("%s after close()", request).isDone());
+            race.atEnd(() -> assertThat(answers.getFirst())
+                    .as("%s after close()", request)
+                    .isDone());
         });
     }
 
@@ -108,7 +110,9 @@ class NodeInterleavingTest {
             var node = nodes.leader();
             var answers = new ArrayList<CompletableFuture<?>>(List.of(node.propose(ByteBuffer.allocate(0))));
             race.thread(nodes::runDue);
-            race.thread(Request.PROPOSE.to(node, answers), node::close,
+            race.thread(
+                    Request.PROPOSE.to(node, answers),
+                    node::close,
                     () -> assertThat(answers).as("when close() returns").allMatch(CompletableFuture::isDone));
         });
     }
@@ -134,12 +138,15 @@ class NodeInterleavingTest {
             leader.propose(ByteBuffer.allocate(1)).thenRun(leader::persist);
             var joining = nodes.start(2, Configuration.NONE, nodes.machine(2));
             nodes.runDue();
-            assertThat(leader.raft().log().firstIndex()).as("the leader's first index").isGreaterThan(1);
+            assertThat(leader.raft().log().firstIndex())
+                    .as("the leader's first index")
+                    .isGreaterThan(1);
             leader.changeMembers(MembershipChange.of(new MembershipChange.Step.AddLearner(2, "joining")));
             race.thread(nodes::runDue);
             race.thread(nodes::runDue);
             race.atEnd(() -> assertThat(joining.status().appliedIndex())
-                    .as("the applied index of %s", joining.status()).isEqualTo(leader.status().appliedIndex()));
+                    .as("the applied index of %s", joining.status())
+                    .isEqualTo(leader.status().appliedIndex()));
         });
     }
 
@@ -169,16 +176,24 @@ class NodeInterleavingTest {
             host.create(new Replica(1, 1));
             var handle = host.environmentOf(new Replica(1, 1)).host();
             var logWriter = new ManualEventLoop();
-            handle.admit(Stubs.proxy(Host.Guest.class, (self, settle, arguments) -> CompletableFuture.runAsync((Runnable) arguments[0], logWriter)));
+            handle.admit(Stubs.proxy(
+                    Host.Guest.class,
+                    (self, settle, arguments) -> CompletableFuture.runAsync((Runnable) arguments[0], logWriter)));
             nodes.runDue();
             var entry = new LogEntry(1, 1, EntryType.COMMAND, 0, 0, ByteBuffer.allocate(bytes));
             var commits = new AtomicInteger();
-            race.thread(() -> handle.commit(new Journal.Batch(new Replica(1, 1), 0, List.of(entry)), commits::incrementAndGet),
-                    nodes::runDue, logWriter::runDue, nodes::runDue);
+            race.thread(
+                    () -> handle.commit(
+                            new Journal.Batch(new Replica(1, 1), 0, List.of(entry)), commits::incrementAndGet),
+                    nodes::runDue,
+                    logWriter::runDue,
+                    nodes::runDue);
             race.thread(nodes::runDue, logWriter::runDue, nodes::runDue);
             race.atEnd(() -> {
                 assertThat(commits).as("durable batches").hasValue(1);
-                assertThat(journalBytes(machine.disk())).as("bytes in the journal").isLessThan(JOURNAL_BYTES);
+                assertThat(journalBytes(machine.disk()))
+                        .as("bytes in the journal")
+                        .isLessThan(JOURNAL_BYTES);
             });
         });
     }
@@ -198,11 +213,13 @@ class NodeInterleavingTest {
     }
 
     private static RaftHost openHost(Environment machine) {
-        return RaftHost.open(HostConfig.of(1, 1).withJournal(new StorageOptions(JOURNAL_BYTES, 512, 0)), machine, machine.disk());
+        return RaftHost.open(
+                HostConfig.of(1, 1).withJournal(new StorageOptions(JOURNAL_BYTES, 512, 0)), machine, machine.disk());
     }
 
     private static void assertSucceeded(List<CompletableFuture<?>> answers) {
         assertThat(answers).isNotEmpty();
-        answers.forEach(answer -> assertThat(answer).as("an answer when all loops sleep").isCompleted());
+        answers.forEach(answer ->
+                assertThat(answer).as("an answer when all loops sleep").isCompleted());
     }
 }

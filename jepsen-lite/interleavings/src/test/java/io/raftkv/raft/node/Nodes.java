@@ -35,7 +35,8 @@ final class Nodes extends ManualScheduler {
     private final Map<Long, Transport.Receiver> receivers = new HashMap<>();
 
     RaftNode<Long> start(long id, Configuration members, Environment environment) {
-        var raft = RaftConfig.of(id, members).withRetainedEntries(0)
+        var raft = RaftConfig.of(id, members)
+                .withRetainedEntries(0)
                 .withWindows(new RaftConfig.Windows(1 << 20, 8, 1 << 20, 1 << 20, CACHE_BYTES));
         return RaftNode.start(
                 RaftNodeConfig.of(1, raft).withStorage(SMALL_FILES).withRequests(16, Duration.ofMinutes(1)),
@@ -49,7 +50,9 @@ final class Nodes extends ManualScheduler {
         var node = start(1, Configuration.of(1L), environment);
         runDue();
         advance(Duration.ofSeconds(2));
-        assertThat(node.status().leader()).as("the leader after an election timeout").isOne();
+        assertThat(node.status().leader())
+                .as("the leader after an election timeout")
+                .isOne();
         return node;
     }
 
@@ -74,7 +77,8 @@ final class Nodes extends ManualScheduler {
         return new Machine(this, random(), disk, transport);
     }
 
-    private record Machine(Scheduler scheduler, RandomGenerator random, Disk disk, Transport transport) implements Environment {
+    private record Machine(Scheduler scheduler, RandomGenerator random, Disk disk, Transport transport)
+            implements Environment {
         @Override
         public long nanoTime() {
             return scheduler.nanoTime();

@@ -28,7 +28,9 @@ class ClientInterleavingTest {
             var share = budget.open(null);
             race.thread(() -> share.tryAcquire(ClientBudget.BYTES_PER_CONNECTION));
             race.thread(share::close);
-            race.atEnd(() -> assertThat(budget.open(null).tryAcquire(1)).as("the next call is admitted").isTrue());
+            race.atEnd(() -> assertThat(budget.open(null).tryAcquire(1))
+                    .as("the next call is admitted")
+                    .isTrue());
         });
     }
 
@@ -41,7 +43,10 @@ class ClientInterleavingTest {
             race.thread(() -> results.add(backlog.admit(1, () -> answer)));
             race.thread(() -> results.add(backlog.admit(1, () -> answer)));
             race.atEnd(() -> {
-                assertThat(results).filteredOn(CompletableFuture::isDone).as("refused requests").hasSize(1);
+                assertThat(results)
+                        .filteredOn(CompletableFuture::isDone)
+                        .as("refused requests")
+                        .hasSize(1);
                 answer.complete(null);
                 assertThat(backlog.bytes()).isZero();
             });
@@ -53,19 +58,25 @@ class ClientInterleavingTest {
     void threadsShareOneSessionAndGetTheirOwnResults(boolean closes) {
         Race.explore(300, race -> {
             @SuppressWarnings("unchecked")
-            InMemoryStateMachine.State<ByteBuffer> echo = Stubs.proxy(InMemoryStateMachine.State.class, (self, method, arguments) -> arguments[0]);
+            InMemoryStateMachine.State<ByteBuffer> echo =
+                    Stubs.proxy(InMemoryStateMachine.State.class, (self, method, arguments) -> arguments[0]);
             var sessions = new ClientSessions(echo);
             var cluster = new ManualEventLoop();
-            var session = new Session(command -> CompletableFuture.supplyAsync(() -> sessions.apply(command), cluster),
-                    Session.DEFAULT_TIMEOUT, Stubs.proxy(Session.Clock.class, (self, method, arguments) -> 1L));
+            var session = new Session(
+                    command -> CompletableFuture.supplyAsync(() -> sessions.apply(command), cluster),
+                    Session.DEFAULT_TIMEOUT,
+                    Stubs.proxy(Session.Clock.class, (self, method, arguments) -> 1L));
             var results = new HashMap<Integer, CompletableFuture<ByteBuffer>>();
             race.thread(() -> results.put(1, session.propose(ByteBuffer.allocate(1))), cluster::runDue);
-            race.thread(closes ? session::close : () -> results.put(2, session.propose(ByteBuffer.allocate(2))), cluster::runDue);
+            race.thread(
+                    closes ? session::close : () -> results.put(2, session.propose(ByteBuffer.allocate(2))),
+                    cluster::runDue);
             race.atEnd(() -> {
                 assertThat(results.values()).allMatch(CompletableFuture::isDone);
                 assertThat(session.pendingBytes()).as("pending bytes").isZero();
                 if (!closes) {
-                    results.forEach((size, result) -> assertThat(result).isCompletedWithValue(ByteBuffer.allocate(size)));
+                    results.forEach(
+                            (size, result) -> assertThat(result).isCompletedWithValue(ByteBuffer.allocate(size)));
                     assertThat(sessions.usage().sessions()).as("sessions").isOne();
                 }
             });

@@ -24,7 +24,8 @@ class PeerLinkInterleavingTest {
             race.thread(() -> queue.offer(2L), queue::poll, () -> queue.offer(4L));
             race.atEnd(() -> {
                 long counted = queue.bytes();
-                long queued = Stream.generate(queue::poll).takeWhile(Objects::nonNull).reduce(0L, Long::sum);
+                long queued =
+                        Stream.generate(queue::poll).takeWhile(Objects::nonNull).reduce(0L, Long::sum);
                 assertThat(queued).as("queued bytes").isEqualTo(counted).isLessThanOrEqualTo(5);
             });
         });
@@ -42,7 +43,11 @@ class PeerLinkInterleavingTest {
             var message = new Freight.Heartbeat(1, 2, List.of());
             race.thread(() -> link.send(message), loop::runDue);
             race.thread(() -> link.send(message), loop::runDue);
-            race.atEnd(() -> assertThat(link).extracting("queue.waiting").asString().as("messages left").isEqualTo("[]"));
+            race.atEnd(() -> assertThat(link)
+                    .extracting("queue.waiting")
+                    .asString()
+                    .as("messages left")
+                    .isEqualTo("[]"));
         });
     }
 

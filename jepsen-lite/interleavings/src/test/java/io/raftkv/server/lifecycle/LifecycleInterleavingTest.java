@@ -19,10 +19,15 @@ class LifecycleInterleavingTest {
             var scheduler = new ManualScheduler();
             var written = new AtomicInteger();
             var seen = new AtomicInteger();
-            var check = new AfterWrites(new SharedScheduler(scheduler), "check", now -> {
-                seen.set(written.get());
-                return now;
-            }, Duration.ZERO, null);
+            var check = new AfterWrites(
+                    new SharedScheduler(scheduler),
+                    "check",
+                    now -> {
+                        seen.set(written.get());
+                        return now;
+                    },
+                    Duration.ZERO,
+                    null);
             scheduler.runDue();
             race.thread(written::incrementAndGet, check::written, scheduler::runDue);
             race.thread(written::incrementAndGet, check::written, scheduler::runDue);

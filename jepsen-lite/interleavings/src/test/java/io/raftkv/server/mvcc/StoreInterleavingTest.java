@@ -40,21 +40,26 @@ class StoreInterleavingTest {
             var scheduler = new ManualScheduler();
             var store = new MvccStore(new MemoryStore());
             var limits = new Watches.Limits(10, 10, 1 << 20, WatchMemory.unlimited());
-            var watches = new Watches(scheduler, store, 1 << 20, new Watches.Settings(Duration.ofHours(1), 1024, limits), store::header);
+            var watches = new Watches(
+                    scheduler, store, 1 << 20, new Watches.Settings(Duration.ofHours(1), 1024, limits), store::header);
             var revisions = new ArrayList<Long>();
             var client = Stubs.proxy(Subscriber.class, (self, method, arguments) -> {
                 if (method.getName().equals("send")) {
-                    WatchResponse.parseFrom((ByteString) arguments[0]).getEventsList()
+                    WatchResponse.parseFrom((ByteString) arguments[0])
+                            .getEventsList()
                             .forEach(event -> revisions.add(event.getKv().getModRevision()));
                 }
                 return true;
             });
             var request = WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(startRevision)).build();
+                    .setCreateRequest(
+                            WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(startRevision))
+                    .build();
             put(store);
             race.thread(() -> put(store), scheduler::runDue);
             race.thread(() -> watches.open(client, Caller.MEMBER, "connection").take(request), scheduler::runDue);
-            race.atEnd(() -> assertThat(revisions).isEqualTo(LongStream.rangeClosed(startRevision, 3).boxed().toList()));
+            race.atEnd(() -> assertThat(revisions)
+                    .isEqualTo(LongStream.rangeClosed(startRevision, 3).boxed().toList()));
         });
     }
 
@@ -81,7 +86,8 @@ class StoreInterleavingTest {
             var reclamation = new Reclamation(new MemoryStore());
             var answers = new ArrayList<CompletableFuture<Void>>();
             race.thread(() -> answers.add(reclamation.request()));
-            race.thread(() -> answers.add(reclamation.request()), () -> reclamation.run(() -> true), reclamation::close);
+            race.thread(
+                    () -> answers.add(reclamation.request()), () -> reclamation.run(() -> true), reclamation::close);
             race.atEnd(() -> assertThat(answers).allMatch(CompletableFuture::isDone));
         });
     }
@@ -106,7 +112,9 @@ class StoreInterleavingTest {
     private static long read(MvccStore store, RangeRequest request) {
         try {
             var response = store.range(request);
-            assertThat(response.getKvs(0).getModRevision()).as("the key's revision").isEqualTo(response.getHeader().getRevision());
+            assertThat(response.getKvs(0).getModRevision())
+                    .as("the key's revision")
+                    .isEqualTo(response.getHeader().getRevision());
             return response.getHeader().getRevision();
         } catch (KvException e) {
             throw new AssertionError(e);

@@ -1,10 +1,10 @@
 package io.raftkv.jepsen.sequence.bootstrap;
 
 import static java.util.Objects.requireNonNull;
-import io.raftkv.jepsen.sequence.VirtualTime;
-import io.raftkv.jepsen.sequence.SequenceRun;
+
 import io.raftkv.jepsen.sequence.ScenarioFailure;
-import org.jspecify.annotations.Nullable;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.jepsen.sequence.bootstrap.Histories.Creation;
 import io.raftkv.jepsen.sequence.bootstrap.Machine.Mode;
 import java.nio.file.Path;
@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Draws the steps of an operator who follows the manual only in part, and leaves flags and calls in place. */
 public final class BootstrapSequence {

@@ -1,12 +1,12 @@
 package io.raftkv.jepsen.sequence.bootstrap;
 
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A product as its operator and its clients see it. A method throws if the product refuses or fails. */
 interface Deployment {

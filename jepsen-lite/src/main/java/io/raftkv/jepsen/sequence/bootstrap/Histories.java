@@ -138,7 +138,9 @@ final class Histories {
             throw violation(
                     candidates.isEmpty()
                             ? "a cluster was created, or has lost writes, without any step that allows it"
-                            : candidates.getFirst().fault(first.ack()), first, histories.isEmpty() ? List.of() : histories.getLast());
+                            : candidates.getFirst().fault(first.ack()),
+                    first,
+                    histories.isEmpty() ? List.of() : histories.getLast());
         }
         creation.isUsed = true;
         trace.accept("new history by " + creation.kind + ": " + first.machine() + " in cluster "
@@ -164,14 +166,18 @@ final class Histories {
             if (wasMember
                     && hasAnsweredThroughout(history, last.sentAt())
                     && hasAnsweredThroughout(ofLivingCluster, last.sentAt())) {
-                throw violation("a lone duplicate of a member of a living cluster keeps acknowledging writes", last, other);
+                throw violation(
+                        "a lone duplicate of a member of a living cluster keeps acknowledging writes", last, other);
             }
         }
     }
 
     private static ScenarioFailure violation(String rule, Write write, List<Write> other) {
         return ScenarioFailure.wrong(rule + "\n  " + write.machine() + " answered: " + write.ack()
-                + (other.isEmpty() ? "" : "\n  " + other.getLast().machine() + " had answered: " + other.getLast().ack()));
+                + (other.isEmpty()
+                        ? ""
+                        : "\n  " + other.getLast().machine() + " had answered: "
+                                + other.getLast().ack()));
     }
 
     /** Whether each of the last seconds has an answer. */

@@ -1,10 +1,9 @@
 package io.raftkv.jepsen.sequence.bootstrap;
 
-import org.jspecify.annotations.Nullable;
+import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.service.RaftServer;
-import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A service on {@link RaftServer}, whose state is a list of numbers. */
 final class LibraryDeployment implements Deployment {

@@ -1,14 +1,13 @@
 package io.raftkv.jepsen.sequence.bootstrap;
 
 import io.raftkv.jepsen.sequence.SequenceRun;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** A machine with one server: its disk, its configuration, and what the checks know about them. Numbered from 1. */
 final class Machine {
@@ -57,7 +56,8 @@ final class Machine {
     volatile String lastRefusal = "";
 
     /** Starts the server, and is its client. Null after a stop. */
-    @Nullable Thread process;
+    @Nullable
+    Thread process;
 
     Machine(int number, SequenceRun run) {
         this.number = number;

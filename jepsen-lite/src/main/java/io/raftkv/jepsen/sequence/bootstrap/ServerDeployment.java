@@ -1,8 +1,5 @@
 package io.raftkv.jepsen.sequence.bootstrap;
 
-import org.jspecify.annotations.Nullable;
-import io.raftkv.jepsen.sequence.KvCluster;
-import io.raftkv.jepsen.sequence.CommandResult;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -19,20 +16,15 @@ import io.raftkv.client.proto.etcdserverpb.SnapshotRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.jepsen.sequence.CommandResult;
+import io.raftkv.jepsen.sequence.KvCluster;
+import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.KvServer;
-import io.raftkv.server.backup.command.Kvutl;
-import io.raftkv.server.config.ServerCommand;
-import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -46,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** {@code kv-server} and {@code kvutl}, used through their command lines and etcd's API. */
 final class ServerDeployment implements Deployment {
@@ -95,7 +88,8 @@ final class ServerDeployment implements Deployment {
         var server = KvCluster.startServer(flags);
         return new Running(
                 server,
-                PeerChannels.open(new InetSocketAddress(machine.host, machine.clientPort), new PeerSecurity.Plaintext()));
+                PeerChannels.open(
+                        new InetSocketAddress(machine.host, machine.clientPort), new PeerSecurity.Plaintext()));
     }
 
     @Override
@@ -108,8 +102,7 @@ final class ServerDeployment implements Deployment {
         var words = memberFlags(machine, members);
         words.addAll(0, List.of("snapshot", "restore", backup.toString()));
         if (time != null) {
-            words.addAll(
-                    List.of("--raise-revision", "--restore-time=" + time));
+            words.addAll(List.of("--raise-revision", "--restore-time=" + time));
         }
         kvutl(words);
     }

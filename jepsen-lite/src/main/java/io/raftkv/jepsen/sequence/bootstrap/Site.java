@@ -1,14 +1,13 @@
 package io.raftkv.jepsen.sequence.bootstrap;
 
 import static java.util.Objects.requireNonNull;
-import io.raftkv.jepsen.sequence.VirtualTime;
-import io.raftkv.jepsen.sequence.SequenceRun;
-import io.raftkv.jepsen.sequence.ScenarioFailure;
+
 import io.grpc.StatusRuntimeException;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.jepsen.sequence.bootstrap.Histories.Creation;
 import io.raftkv.jepsen.sequence.bootstrap.Machine.Mode;
-import io.raftkv.server.store.rocksdb.DirectoryTree;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -36,15 +34,14 @@ final class Site implements AutoCloseable {
     Site(SequenceRun run, Deployment deployment) {
         this.run = run;
         this.deployment = deployment;
-        this.machines = IntStream.rangeClosed(1, 4).mapToObj(n -> new Machine(n, run)).toList();
+        this.machines =
+                IntStream.rangeClosed(1, 4).mapToObj(n -> new Machine(n, run)).toList();
         this.histories = new Histories(machines, run::note);
     }
 
     /** Starts those that do not run, at the same time, and waits until they serve, are refused, or evidently wait for others. */
     void start(List<Machine> some) {
-        var starting = some.stream()
-                .filter(each -> !each.isAlive())
-                .toList();
+        var starting = some.stream().filter(each -> !each.isAlive()).toList();
         for (Machine machine : starting) {
             run.note("start: " + machine + " " + machine.mode + machine.listed + (machine.isForced ? " force" : "")
                     + (machine.rebuildOf == 0 ? "" : " rebuild") + (machine.abandoned.isEmpty() ? "" : " abandon"));
@@ -139,7 +136,10 @@ final class Site implements AutoCloseable {
                 && server.watch(resumeFrom)
                         .filter(seen -> !seen.contains(value))
                         .isPresent()) {
-            throw ScenarioFailure.mismatch("a watch at " + machine + " from revision " + resumeFrom + " of the former cluster", "neither", "write " + value + " or an error");
+            throw ScenarioFailure.mismatch(
+                    "a watch at " + machine + " from revision " + resumeFrom + " of the former cluster",
+                    "neither",
+                    "write " + value + " or an error");
         }
     }
 
@@ -154,9 +154,14 @@ final class Site implements AutoCloseable {
             var first = histories.firstBefore(current);
             var due = new HashSet<>(current.writes());
             due.removeAll(first.writes());
-            server.watch(first.revision() + 1).filter(seen -> !seen.containsAll(due)).ifPresent(seen -> {
-                throw ScenarioFailure.mismatch("the writes in a watch at " + machine + " after revision " + first.revision(), seen, "at least " + due + ", or an error");
-            });
+            server.watch(first.revision() + 1)
+                    .filter(seen -> !seen.containsAll(due))
+                    .ifPresent(seen -> {
+                        throw ScenarioFailure.mismatch(
+                                "the writes in a watch at " + machine + " after revision " + first.revision(),
+                                seen,
+                                "at least " + due + ", or an error");
+                    });
         }
     }
 
@@ -180,8 +185,7 @@ final class Site implements AutoCloseable {
             stopped.add(process);
             process.interrupt();
         }
-        if (!VirtualTime.await(
-                Duration.ofMinutes(3), () -> running.stream().noneMatch(Machine::isAlive))) {
+        if (!VirtualTime.await(Duration.ofMinutes(3), () -> running.stream().noneMatch(Machine::isAlive))) {
             throw ScenarioFailure.late("after 3 minutes, one of " + running + " has not stopped");
         }
         running.forEach(each -> each.process = null);

@@ -41,14 +41,16 @@ import java.util.stream.Stream;
 
 /** Checks which tokens and calls a server accepts, and what its audit log records. */
 record AccessSteps(SequenceRun run, TestedStore store) {
-    private static final List<String> TOKENS = List.of("HS256", "ES256", "simple", "simple", "EdDSA", "RS256", "simple");
+    private static final List<String> TOKENS =
+            List.of("HS256", "ES256", "simple", "simple", "EdDSA", "RS256", "simple");
     private static final Duration TOKEN_TTL = Duration.ofSeconds(4);
     private static final String FIRST_AUDITED = "k/ab";
     private static final int CALLS = 30;
 
     static List<String> serverFlags(SequenceRun run) throws Exception {
         String method = TOKENS.get(Math.floorMod(run.seed(), TOKENS.size()));
-        var generator = KeyPairGenerator.getInstance(Map.of("EdDSA", "Ed25519", "RS256", "RSA").getOrDefault(method, "EC"));
+        var generator = KeyPairGenerator.getInstance(
+                Map.of("EdDSA", "Ed25519", "RS256", "RSA").getOrDefault(method, "EC"));
         generator.initialize(Map.of("EdDSA", 255, "RS256", 1024).getOrDefault(method, 256));
         byte[] key = generator.generateKeyPair().getPrivate().getEncoded();
         String pem = "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
@@ -70,8 +72,12 @@ record AccessSteps(SequenceRun run, TestedStore store) {
         var expected = audited(server, user);
         try (var client = new KvClient(store.config(List.of(server)).credentials(user, password));
                 var impostor = new KvClient(store.config(List.of(server)).credentials(user, password + "x"))) {
-            requireRefusal("a login with a wrong password", () -> impostor.auth().rolesOf(user));
-            requireEqual("the roles that " + user + " reads", Set.copyOf(client.auth().rolesOf(user).names()), model.rolesOf(user));
+            requireRefusal(
+                    "a login with a wrong password", () -> impostor.auth().rolesOf(user));
+            requireEqual(
+                    "the roles that " + user + " reads",
+                    Set.copyOf(client.auth().rolesOf(user).names()),
+                    model.rolesOf(user));
             requireRefusal("the list of users for " + user, client.auth()::users);
             for (int i = 0; i < CALLS; i++) {
                 call(client, model, user, expected);
@@ -100,9 +106,11 @@ record AccessSteps(SequenceRun run, TestedStore store) {
         var keys = RandomRange.boundaries(range.key(), end);
         boolean writes = !method.equals("Range");
         boolean isDenied = (writes && !permitted(model, user, "WRITE").containsAll(keys))
-                || ((!writes || previous == Previous.RETURNED) && !permitted(model, user, "READ").containsAll(keys));
+                || ((!writes || previous == Previous.RETURNED)
+                        && !permitted(model, user, "READ").containsAll(keys));
         String call = String.join(" ", store.keyspace, method, range.key(), end);
-        requireEqual(call + " by " + user + ", previous pairs " + previous, outcome, isDenied ? "PermissionDenied" : "OK");
+        requireEqual(
+                call + " by " + user + ", previous pairs " + previous, outcome, isDenied ? "PermissionDenied" : "OK");
         if (writes && keys.stream().anyMatch(key -> key.compareTo(FIRST_AUDITED) >= 0)) {
             audited.add(call + " " + outcome + " " + (isDenied ? "" : store.revision()));
         }
@@ -125,7 +133,9 @@ record AccessSteps(SequenceRun run, TestedStore store) {
             var request = call.getAsJsonObject("request");
             boolean isRepeated = text(call, "outcome").equals("Unavailable");
             if (text(call, "user").equals(user) && !text(call, "method").equals("Authenticate") && !isRepeated) {
-                var keys = request.has("operations") ? request.getAsJsonArray("operations").get(0) : request;
+                var keys = request.has("operations")
+                        ? request.getAsJsonArray("operations").get(0)
+                        : request;
                 calls.add(text(call, "keyspace", "method") + " " + text(keys.getAsJsonObject(), "key", "range_end")
                         + " " + text(call, "outcome", "revision"));
             }
@@ -134,7 +144,8 @@ record AccessSteps(SequenceRun run, TestedStore store) {
     }
 
     private static String text(JsonObject json, String... names) {
-        var values = Stream.of(names).map(name -> json.has(name) ? json.get(name).getAsString() : "");
+        var values =
+                Stream.of(names).map(name -> json.has(name) ? json.get(name).getAsString() : "");
         return String.join(" ", values.toList());
     }
 
@@ -142,9 +153,11 @@ record AccessSteps(SequenceRun run, TestedStore store) {
     void tokens() {
         var security = InsecureChannelCredentials.create();
         var server = store.cluster.endpoint(run.pick(TestedStore.SERVERS));
-        var channel = Grpc.newChannelBuilderForAddress(server.host(), server.port(), security).build();
+        var channel = Grpc.newChannelBuilderForAddress(server.host(), server.port(), security)
+                .build();
         var login = AuthenticateRequest.newBuilder().setName("root").setPassword(KvCluster.ROOT.password());
-        String token = stub(channel, store.keyspace, "").authenticate(login.build()).getToken();
+        String token =
+                stub(channel, store.keyspace, "").authenticate(login.build()).getToken();
         var own = stub(channel, store.keyspace, token);
         VirtualTime.sleep(TOKEN_TTL.dividedBy(2));
         requireValid("after half of its TTL", own, true);

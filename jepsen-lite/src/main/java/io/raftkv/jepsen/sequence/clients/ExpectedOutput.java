@@ -84,13 +84,12 @@ final class ExpectedOutput {
     }
 
     void compare(String line, String output) {
-        var seen =
-                switch (format) {
-                    case "json" -> output.lines().flatMap(each -> leaves(JsonParser.parseString(each)));
-                    case "fields" -> split(output, "(?m)\n|^\"(" + HEADER + ")\" : .*|^\"\\w+\" : ");
-                    case "table" -> split(output, "\\+[-+]+\n[| A-Z]+\n[-+]+|\\+[-+]+|\n| *\\| *");
-                    default -> output.lines();
-                };
+        var seen = switch (format) {
+            case "json" -> output.lines().flatMap(each -> leaves(JsonParser.parseString(each)));
+            case "fields" -> split(output, "(?m)\n|^\"(" + HEADER + ")\" : .*|^\"\\w+\" : ");
+            case "table" -> split(output, "\\+[-+]+\n[| A-Z]+\n[-+]+|\\+[-+]+|\n| *\\| *");
+            default -> output.lines();
+        };
         requireEqual("the values printed by kvctl " + line + flags(), significant(seen), significant(values.stream()));
     }
 

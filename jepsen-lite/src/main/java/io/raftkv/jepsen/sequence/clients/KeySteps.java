@@ -30,7 +30,8 @@ record KeySteps(SequenceRun run, TestedStore store, KvClient client) {
     private record Request(String line, Consumer<ExpectedOutput> effect) {}
 
     Map<String, SequenceRun.Step> steps() {
-        return Map.of("requests", this::requests, "pages", this::pages, "prefixes", this::prefixes, "usage", this::usage);
+        return Map.of(
+                "requests", this::requests, "pages", this::pages, "prefixes", this::prefixes, "usage", this::usage);
     }
 
     private void usage() {
@@ -110,7 +111,9 @@ record KeySteps(SequenceRun run, TestedStore store, KvClient client) {
                 + (keepsLease ? " --ignore-lease" : " --lease=" + Long.toHexString(attached));
         return new Request(line, output -> {
             output.in("st", "OK").in("t", next).pairs(showsOld && old.version() > 0 ? List.of(old) : List.of());
-            pairs.put(key, new KeyValue(old.key(), bytes(value), old.createRevision(), next, old.version() + 1, attached));
+            pairs.put(
+                    key,
+                    new KeyValue(old.key(), bytes(value), old.createRevision(), next, old.version() + 1, attached));
         });
     }
 

@@ -37,7 +37,8 @@ record LeaseSteps(SequenceRun run, TestedStore store, KvClient client) {
             int ttl = run.random().nextInt(100, 1_000);
             var before = client.leases().list().ids();
             var output = store.expect("grant");
-            String printed = store.kvctl("lease grant " + ttl + output.flags(), "").require(0);
+            String printed =
+                    store.kvctl("lease grant " + ttl + output.flags(), "").require(0);
             var ids = client.leases().list().ids();
             var added = ids.stream().filter(each -> !before.contains(each)).toList();
             requireEqual("the number of leases that kvctl has granted", added.size(), 1);
@@ -58,7 +59,8 @@ record LeaseSteps(SequenceRun run, TestedStore store, KvClient client) {
             output.in("t", hex, "revoked").check("lease revoke " + hex, "");
             output = store.expect("ttl").in("s", "lease " + hex + " already expired");
             output.in("jf", id, -1).in("t", hex, "0 s", "expired").check("lease timetolive --keys " + hex, "");
-            requireRefusal("the renewal of a revoked lease", () -> client.leases().keepAlive(id));
+            requireRefusal(
+                    "the renewal of a revoked lease", () -> client.leases().keepAlive(id));
         }
     }
 
@@ -100,11 +102,15 @@ record LeaseSteps(SequenceRun run, TestedStore store, KvClient client) {
             VirtualTime.sleep(MOMENT);
             store.withFault(() -> {});
             for (String value : List.of("a", "b", "c")) {
-                waiting.forEach(next -> requireEqual("whether a client behind the holder is done", next.isDone(), false));
+                waiting.forEach(
+                        next -> requireEqual("whether a client behind the holder is done", next.isDone(), false));
                 end(holder);
                 var next = await("the turn of candidate " + value, waiting.removeFirst());
                 require(next.token() > holder.token(), "fencing token " + next.token() + " follows " + holder.token());
-                requireEqual("the observed leader", await("a leader", inBackground(observer::next)).value(), bytes(value));
+                requireEqual(
+                        "the observed leader",
+                        await("a leader", inBackground(observer::next)).value(),
+                        bytes(value));
                 var news = inBackground(observer::next);
                 VirtualTime.sleep(MOMENT);
                 next.proclaim(store.value());

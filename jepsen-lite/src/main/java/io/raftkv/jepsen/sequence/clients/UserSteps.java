@@ -7,8 +7,8 @@ import static io.raftkv.jepsen.workload.Etcd.bytes;
 import io.raftkv.client.Auth;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.Member;
-import io.raftkv.jepsen.model.Accounts.Grant;
 import io.raftkv.jepsen.model.Accounts;
+import io.raftkv.jepsen.model.Accounts.Grant;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.sequence.SequenceRun;
 import java.io.IOException;
@@ -85,10 +85,16 @@ final class UserSteps {
         var seen = new HashMap<String, Object>();
         var expected = new HashMap<String, Object>(model.roles());
         model.users().forEach((name, user) -> expected.put("user " + name, user.roles()));
-        auth.users().names().forEach(user -> seen.put("user " + user, Set.copyOf(auth.rolesOf(user).names())));
+        auth.users()
+                .names()
+                .forEach(user ->
+                        seen.put("user " + user, Set.copyOf(auth.rolesOf(user).names())));
         auth.roles().names().forEach(role -> seen.put(role, Set.copyOf(grantsOf(role))));
         requireEqual("the users and roles after kvctl " + command, seen, expected);
-        requireEqual("whether users are required after kvctl " + command, auth.status().enabled(), model.isEnabled());
+        requireEqual(
+                "whether users are required after kvctl " + command,
+                auth.status().enabled(),
+                model.isEnabled());
     }
 
     private List<Grant> grantsOf(String role) {
@@ -138,9 +144,13 @@ final class UserSteps {
         String plan = store.kvctl("diff -f -", yaml).require(1);
         plan = plan.replaceFirst("by hand: check the quota of member.*\n", ""); // the learner, which does not run
         requireEqual("the auth revision after kvctl diff", auth.status().revision(), before);
-        String done = store.kvctl("apply -f " + Files.writeString(run.newPath("cluster.yaml"), yaml), "").require(0);
+        String done = store.kvctl("apply -f " + Files.writeString(run.newPath("cluster.yaml"), yaml), "")
+                .require(0);
         requireEqual("the changes of kvctl apply", done.replaceFirst("as declared after .*\n", ""), plan);
-        requireEqual("the output of a second kvctl diff", store.kvctl("diff -f -", yaml).require(0), "");
+        requireEqual(
+                "the output of a second kvctl diff",
+                store.kvctl("diff -f -", yaml).require(0),
+                "");
         roles.put("root", Set.of(new Grant("READWRITE", "", "\0")));
         users.put("root", new Accounts.User(null, 0, Set.of("root")));
         model = new Accounts(true, auth.status().revision(), 0, users, roles);
@@ -148,7 +158,10 @@ final class UserSteps {
         requireEqual("the revision after kvctl apply", store.revision(), now);
         requireEqual("the oldest revision that kvctl apply keeps", store.pairs("any", now - kept), Map.of());
         requireRefusal("a read before keep-revisions", () -> store.pairs("any", now - kept - 1));
-        requireEqual("the members after kvctl apply", store.client.memberList().members().size(), 3);
+        requireEqual(
+                "the members after kvctl apply",
+                store.client.memberList().members().size(),
+                3);
         access.calls(model, users.firstKey());
     }
 

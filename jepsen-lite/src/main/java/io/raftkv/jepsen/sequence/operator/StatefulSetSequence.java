@@ -3,25 +3,26 @@ package io.raftkv.jepsen.sequence.operator;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.await;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.eventually;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
-import io.raftkv.jepsen.sequence.VirtualTime;
-import java.io.StringWriter;
-import io.raftkv.server.kubernetes.StatefulSetCommand;
-import io.raftkv.jepsen.sequence.SequenceRun;
-import java.io.PrintWriter;
-import io.raftkv.jepsen.sequence.PeerNetwork;
-import java.util.Map;
-import java.util.List;
-import io.raftkv.jepsen.sequence.KvCluster;
-import io.raftkv.client.KvClient;
-import io.raftkv.client.KeyRange;
-import java.util.stream.IntStream;
-import java.io.IOException;
+
 import io.raftkv.client.Get;
-import java.time.Duration;
-import io.raftkv.jepsen.sequence.CommandResult;
-import java.util.stream.Collectors;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.raftkv.client.KeyRange;
+import io.raftkv.client.KvClient;
 import io.raftkv.client.Member;
+import io.raftkv.jepsen.sequence.CommandResult;
+import io.raftkv.jepsen.sequence.KvCluster;
+import io.raftkv.jepsen.sequence.PeerNetwork;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.VirtualTime;
+import io.raftkv.server.kubernetes.StatefulSetCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 
 /** A StatefulSet shrinks, and its pods run {@code kvutl statefulset shrink} at once. Exactly the surplus members must go, and no data. */
@@ -46,10 +47,12 @@ public final class StatefulSetSequence {
         var set = new StatefulSetSequence(run);
         run.step("install", set::install);
         while (set.size > REPLICAS) {
-            run.shuffled(1, Map.of(
-                    "restart a pod", () -> set.runHooks(List.of(run.pick(set.members())), set.size),
-                    "scale to zero", () -> set.runHooks(set.members(), 0),
-                    "scale down", set::scaleDown));
+            run.shuffled(
+                    1,
+                    Map.of(
+                            "restart a pod", () -> set.runHooks(List.of(run.pick(set.members())), set.size),
+                            "scale to zero", () -> set.runHooks(set.members(), 0),
+                            "scale down", set::scaleDown));
             run.step("kill a pod", set::killOne);
         }
     }
@@ -95,7 +98,9 @@ public final class StatefulSetSequence {
             }
             return replicas;
         };
-        var hooks = servers.stream().map(server -> SequenceRun.inBackground(() -> hook(server, scale))).toList();
+        var hooks = servers.stream()
+                .map(server -> SequenceRun.inBackground(() -> hook(server, scale)))
+                .toList();
         hooks.forEach(hook -> await("the end of a pod's hook", hook).require(0));
         cluster.running().stream().filter(server -> server > size).forEach(cluster::stop);
         check();
@@ -124,14 +129,20 @@ public final class StatefulSetSequence {
         try (var client = new KvClient(cluster.config())) {
             requireEqual(
                     "the members of a set of " + size + " pods",
-                    client.memberList().members().stream().map(Member::name).sorted().toList(),
+                    client.memberList().members().stream()
+                            .map(Member::name)
+                            .sorted()
+                            .toList(),
                     members().stream().map(server -> "n" + server).toList());
         }
         writes++;
         for (String keyspace : KEYSPACES) {
             try (var client = new KvClient(cluster.config().withKeyspace(keyspace))) {
                 eventually(() -> client.put("key" + writes, ""));
-                requireEqual("the number of keys in " + keyspace, client.get(Get.of(KeyRange.all())).pairs().size(), writes);
+                requireEqual(
+                        "the number of keys in " + keyspace,
+                        client.get(Get.of(KeyRange.all())).pairs().size(),
+                        writes);
             }
         }
     }

@@ -1,17 +1,17 @@
 package io.raftkv.jepsen.sequence.worker;
 
-import io.raftkv.jepsen.sequence.operator.StatefulSetSequence;
-import java.util.Collections;
+import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sequence.SequenceRun;
-import io.raftkv.jepsen.sequence.operator.OperatorSequence;
-import io.raftkv.jepsen.run.NodeProgram;
-import java.util.Locale;
-import java.util.List;
-import io.raftkv.jepsen.sequence.library.LibrarySequence;
-import io.raftkv.jepsen.sequence.connections.ConnectionSequence;
-import io.raftkv.jepsen.sequence.clients.ClientSequence;
 import io.raftkv.jepsen.sequence.bootstrap.BootstrapSequence;
+import io.raftkv.jepsen.sequence.clients.ClientSequence;
+import io.raftkv.jepsen.sequence.connections.ConnectionSequence;
+import io.raftkv.jepsen.sequence.library.LibrarySequence;
+import io.raftkv.jepsen.sequence.operator.OperatorSequence;
+import io.raftkv.jepsen.sequence.operator.StatefulSetSequence;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
 
 /** The kinds of sequences. */
 public enum SequenceKind {
@@ -25,7 +25,17 @@ public enum SequenceKind {
 
     /** The order of a search. The last two kinds take only some of their steps in a run, and are short. */
     public static final List<SequenceKind> ROUND = List.of(
-            LIBRARY, CLIENTS, OPERATOR, CONNECTIONS, STATEFULSET, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP, BOOTSTRAP, LIBRARY_BOOTSTRAP);
+            LIBRARY,
+            CLIENTS,
+            OPERATOR,
+            CONNECTIONS,
+            STATEFULSET,
+            BOOTSTRAP,
+            LIBRARY_BOOTSTRAP,
+            BOOTSTRAP,
+            LIBRARY_BOOTSTRAP,
+            BOOTSTRAP,
+            LIBRARY_BOOTSTRAP);
 
     private final String description;
 

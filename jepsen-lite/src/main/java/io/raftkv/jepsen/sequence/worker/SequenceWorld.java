@@ -1,23 +1,23 @@
 package io.raftkv.jepsen.sequence.worker;
 
-import io.raftkv.jepsen.report.Retelling;
-import java.util.regex.Pattern;
-import io.raftkv.jepsen.report.MessageRow;
-import java.util.Map;
-import java.util.Locale;
-import java.util.List;
-import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.history.EventType;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.ArrayList;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.report.MessageRow;
+import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** A sequence as a run. It injects its own faults and checks each step itself, so this class only records what the worker says. */
 final class SequenceWorld implements World, Retelling {
@@ -66,7 +66,8 @@ final class SequenceWorld implements World, Retelling {
         } while (record(last));
         log = worker.log();
         if (last.type() == Type.IMPOSSIBLE || log.contains("No space left on device")) {
-            throw new HarnessException(last.type() == Type.IMPOSSIBLE ? last.text() : "the disk with the temporary directory is full");
+            throw new HarnessException(
+                    last.type() == Type.IMPOSSIBLE ? last.text() : "the disk with the temporary directory is full");
         }
     }
 

@@ -1,32 +1,33 @@
 package io.raftkv.jepsen.sequence.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.raftkv.jepsen.sequence.PeerNetwork;
-import io.raftkv.jepsen.sequence.VirtualTime;
-import java.io.UncheckedIOException;
-import java.util.concurrent.TimeUnit;
-import io.raftkv.jepsen.os.TestedProcess;
-import io.raftkv.jepsen.os.TempDirectory;
-import io.raftkv.jepsen.process.ProcessTrial;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.io.IOException;
-import io.raftkv.jepsen.process.HarnessException;
-import java.nio.file.Files;
-import java.io.File;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.concurrent.BlockingQueue;
-import java.util.ArrayList;
-import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.Shell;
+import io.raftkv.jepsen.os.TempDirectory;
+import io.raftkv.jepsen.os.TestedProcess;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessTrial;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.sequence.PeerNetwork;
+import io.raftkv.jepsen.sequence.VirtualTime;
+import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The process of a {@link WorkerMain}. It starts with the first sequence and stays for the next ones, because a new JVM needs several
@@ -79,7 +80,18 @@ public final class Worker implements AutoCloseable {
             if (!Files.exists(library)) {
                 Shell.runWith(
                         Shell.script(VirtualTime.class, "virtual-time.c"),
-                        List.of("gcc", "-O2", "-shared", "-fPIC", "-o", library.toString(), "-x", "c", "-", "-ldl", "-pthread"));
+                        List.of(
+                                "gcc",
+                                "-O2",
+                                "-shared",
+                                "-fPIC",
+                                "-o",
+                                library.toString(),
+                                "-x",
+                                "c",
+                                "-",
+                                "-ldl",
+                                "-pthread"));
             }
             Shell.run("env", "LD_PRELOAD=" + library, "mkdir", "/proc/exit/0"); // fails unless the library is loaded
             return "";
@@ -119,7 +131,7 @@ public final class Worker implements AutoCloseable {
         command.addAll(List.of(
                 "-Djava.io.tmpdir=" + temp.path(),
                 "-Djdk.net.hosts.file=" + Files.writeString(temp.path().resolve("hosts"), PeerNetwork.hostsFile()),
-"-cp",
+                "-cp",
                 first + System.getProperty("java.class.path"),
                 WorkerMain.class.getName()));
         var started = TestedProcess.start(Launch.of(command, Map.of("LD_PRELOAD", library.toString())), builder -> {
@@ -152,7 +164,10 @@ public final class Worker implements AutoCloseable {
             return message != null
                     ? message
                     : new WorkerMessage(
-                            Type.LATE, 0, "nothing has happened for " + LONGEST_SILENCE.toSeconds() + " s of real time; a thread may be spinning");
+                            Type.LATE,
+                            0,
+                            "nothing has happened for " + LONGEST_SILENCE.toSeconds()
+                                    + " s of real time; a thread may be spinning");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new HarnessException("interrupted", interrupted);

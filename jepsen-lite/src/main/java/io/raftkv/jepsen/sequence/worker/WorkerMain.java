@@ -1,24 +1,25 @@
 package io.raftkv.jepsen.sequence.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.raftkv.jepsen.sequence.VirtualTime;
-import io.raftkv.client.UnavailableException;
-import java.util.stream.Stream;
-import io.raftkv.jepsen.sequence.SequenceRun;
-import io.raftkv.jepsen.sequence.ScenarioFailure;
-import java.io.PrintStream;
-import java.nio.file.Path;
+
 import io.raftkv.client.OutcomeUnknownException;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.io.InputStreamReader;
+import io.raftkv.client.UnavailableException;
 import io.raftkv.jepsen.process.HarnessException;
-import java.nio.file.Files;
-import java.time.Duration;
-import io.raftkv.server.store.rocksdb.DirectoryTree;
-import java.util.stream.Collectors;
-import java.io.BufferedReader;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
+import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The program that runs in virtual time. For each input line {@code KIND SEED}, it runs a sequence and prints {@link WorkerMessage}s. It
@@ -64,7 +65,9 @@ final class WorkerMain implements SequenceRun.Listener {
     /** JaCoCo's agent cannot be asked over a socket here, because its thread would stop the virtual time. */
     private static void saveCoverage() throws ReflectiveOperationException {
         if (System.getenv(Worker.COVERAGE_AGENT) != null) {
-            Object agent = Class.forName("org.jacoco.agent.rt.RT").getMethod("getAgent").invoke(null);
+            Object agent = Class.forName("org.jacoco.agent.rt.RT")
+                    .getMethod("getAgent")
+                    .invoke(null);
             agent.getClass().getMethod("dump", boolean.class).invoke(agent, true);
         }
     }
@@ -73,17 +76,25 @@ final class WorkerMain implements SequenceRun.Listener {
         while (System.nanoTime() - stepBegun < LONGEST_STEP.toNanos()) {
             VirtualTime.sleep(Duration.ofMinutes(1));
         }
-        exit(Type.LATE, "it has not ended after " + LONGEST_STEP.toMinutes() + " minutes, and waits" + ownFrames(main.getStackTrace()));
+        exit(
+                Type.LATE,
+                "it has not ended after " + LONGEST_STEP.toMinutes() + " minutes, and waits"
+                        + ownFrames(main.getStackTrace()));
     }
 
     private void fail(Thread thread, Throwable thrown) {
         LOG.error("the sequence has failed", thrown);
         switch (thrown) {
-            case ScenarioFailure failure -> exit(failure.isLate() ? Type.LATE : Type.WRONG, String.valueOf(failure.getMessage()));
+            case ScenarioFailure failure ->
+                exit(failure.isLate() ? Type.LATE : Type.WRONG, String.valueOf(failure.getMessage()));
             case HarnessException impossible -> exit(Type.IMPOSSIBLE, String.valueOf(impossible.getMessage()));
-            default -> exit(
-                    thrown instanceof UnavailableException || thrown instanceof OutcomeUnknownException ? Type.LATE : Type.WRONG,
-                    "expected success, but the thread " + thread.getName() + " got " + thrown + ownFrames(thrown.getStackTrace()));
+            default ->
+                exit(
+                        thrown instanceof UnavailableException || thrown instanceof OutcomeUnknownException
+                                ? Type.LATE
+                                : Type.WRONG,
+                        "expected success, but the thread " + thread.getName() + " got " + thrown
+                                + ownFrames(thrown.getStackTrace()));
         }
     }
 

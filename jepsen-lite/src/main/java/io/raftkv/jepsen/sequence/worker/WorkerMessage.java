@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.sequence.worker;
 
 import com.google.gson.Gson;
+
 /**
  * One line of JSON from the {@link WorkerMain} to the tester.
  *

@@ -140,14 +140,19 @@ public final class SmokeCheck {
                     require(
                             read.getKvsCount() == 1 && read.getKvs(0).getLease() == lease,
                             key + " was just written with lease " + lease + ", but "
- + (read.getKvsCount() == 0 ? "is missing" : "has lease " + read.getKvs(0).getLease()));
+                                    + (read.getKvsCount() == 0
+                                            ? "is missing"
+                                            : "has lease " + read.getKvs(0).getLease()));
                     return atOnce(() -> renew(lease));
                 })
                 .thenCompose(renewed -> lock(lease))
                 .thenCompose(locked -> newLease())
                 .thenCompose(other -> loseTurn(lease, other))
                 .thenCompose(done -> asked("get").range(Etcd.prefix(key)))
-                .thenAccept(read -> require(read.getCount() == 0, read.getCount() + " keys with the prefix " + key + " exist although their leases were revoked"));
+                .thenAccept(read -> require(
+                        read.getCount() == 0,
+                        read.getCount() + " keys with the prefix " + key
+                                + " exist although their leases were revoked"));
     }
 
     /** Reads the key while a write creates or deletes it. The read must show what its revision has. */
@@ -201,8 +206,11 @@ public final class SmokeCheck {
         return asked("open a session").openSession().thenCompose(session -> {
             var ticket = new SessionTicket(session, 1, 0);
             return putInSession(ticket)
-                    .thenCompose(first -> putInSession(ticket).thenAccept(second -> require(first.equals(second),
- "a write that was repeated in its session was executed twice, at revisions " + first + " and " + second)));
+                    .thenCompose(first -> putInSession(ticket)
+                            .thenAccept(second -> require(
+                                    first.equals(second),
+                                    "a write that was repeated in its session was executed twice, at revisions " + first
+                                            + " and " + second)));
         });
     }
 
@@ -242,7 +250,9 @@ public final class SmokeCheck {
     private CompletableFuture<?> requireCount(String prefix, int expected) {
         return asked("count many keys")
                 .range(Etcd.prefix(prefix).toBuilder().setCountOnly(true).build())
-                .thenAccept(read -> require(read.getCount() == expected, "expected " + expected + " keys with the prefix " + prefix + ", but found " + read.getCount()));
+                .thenAccept(read -> require(
+                        read.getCount() == expected,
+                        "expected " + expected + " keys with the prefix " + prefix + ", but found " + read.getCount()));
     }
 
     /** The lease was granted at the beginning of the watch. */
@@ -252,7 +262,8 @@ public final class SmokeCheck {
                 .timeToLive(request)
                 .thenCompose(left -> revoke(lease).thenAccept(revoked -> {
                     if (left.getTTL() >= TTL_SECONDS) {
-                        throw new IllegalStateException("a lease of " + TTL_SECONDS + " s still had " + left.getTTL() + " s left after " + WATCH.toMillis() + " ms");
+                        throw new IllegalStateException("a lease of " + TTL_SECONDS + " s still had " + left.getTTL()
+                                + " s left after " + WATCH.toMillis() + " ms");
                     }
                 }));
     }

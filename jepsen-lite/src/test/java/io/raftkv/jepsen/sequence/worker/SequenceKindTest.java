@@ -1,10 +1,11 @@
 package io.raftkv.jepsen.sequence.worker;
 
-import io.raftkv.jepsen.run.TestSpec;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.run.TestSpec;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class SequenceKindTest {
 

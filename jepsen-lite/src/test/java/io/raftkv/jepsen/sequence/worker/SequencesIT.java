@@ -2,18 +2,19 @@ package io.raftkv.jepsen.sequence.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
+
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
@@ -33,12 +34,22 @@ class SequencesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"LIBRARY, 2", "CLIENTS, 2", "OPERATOR, 2", "CONNECTIONS, 2", "STATEFULSET, 2", "BOOTSTRAP, 25", "LIBRARY_BOOTSTRAP, 25"})
+    @CsvSource({
+        "LIBRARY, 2",
+        "CLIENTS, 2",
+        "OPERATOR, 2",
+        "CONNECTIONS, 2",
+        "STATEFULSET, 2",
+        "BOOTSTRAP, 25",
+        "LIBRARY_BOOTSTRAP, 25"
+    })
     void theProductPassesEachKindOfSequence(SequenceKind kind, int seeds) {
         for (long seed = 1; seed <= seeds; seed++) {
             var result = Runner.run(worker.open(Plan.of(kind.test(seed)), line -> {}));
 
-            assertThat(result.isGood()).as("seed %d: %s", seed, result.findings()).isTrue();
+            assertThat(result.isGood())
+                    .as("seed %d: %s", seed, result.findings())
+                    .isTrue();
             assertThat(result.history().operations()).hasSizeGreaterThan(5);
         }
     }

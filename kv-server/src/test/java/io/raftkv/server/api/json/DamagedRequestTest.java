@@ -63,7 +63,10 @@ class DamagedRequestTest implements FuzzTarget {
     private static final Pattern FINAL_STATUS = Pattern.compile("(?m)^HTTP/1.1 ([2-5]\\d\\d) ");
     private static final HttpApi API = new HttpApi(
             new HttpEndpoints(Map.of()),
-            new JsonMethods(Stream.of(KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor())
+            new JsonMethods(Stream.of(
+                            KVGrpc.getServiceDescriptor(),
+                            WatchGrpc.getServiceDescriptor(),
+                            ClusterGrpc.getServiceDescriptor())
                     .map(DamagedRequestTest::service)
                     .toList()),
             MAX_MESSAGE_BYTES);
@@ -81,20 +84,25 @@ class DamagedRequestTest implements FuzzTarget {
     @ParameterizedTest
     @ValueSource(strings = {"1e3000000", "\"1e3000000\"", "1e-3000000"})
     void numberWithAHugeExponentIsRefusedWithoutComputingIt(String id, @TempDir Path directory) throws Exception {
-        assertThat(check(post("cluster/member/remove", "", "{\"ID\": " + id + "}"), directory)).isFalse();
+        assertThat(check(post("cluster/member/remove", "", "{\"ID\": " + id + "}"), directory))
+                .isFalse();
     }
 
     @Override
     public List<byte[]> seeds(Path directory) {
         return List.of(
                 post("kv/txn", "", TXN),
-                post("cluster/member/update?a", "\nhost: h\norigin: http://h\ngrpc-metadata-a: b\nauthorization: t", "{\"ID\": 1e10, \"peerURLs\": [\"a\"]}"),
+                post(
+                        "cluster/member/update?a",
+                        "\nhost: h\norigin: http://h\ngrpc-metadata-a: b\nauthorization: t",
+                        "{\"ID\": 1e10, \"peerURLs\": [\"a\"]}"),
                 post("watch", "\nexpect: 100-continue", "{\"create_request\": {\"filters\": [\"NOPUT\", 1]}} {}"),
                 "POST /v3/kv/put HTTP/1.1\ntransfer-encoding: chunked~@~2\r\n{}\r\n0\r\n\r\n".getBytes(UTF_8));
     }
 
     private static byte[] post(String path, String headers, String body) {
-        return ("POST /v3/" + path + " HTTP/1.1\ncontent-length: " + LENGTH + headers + SEPARATOR + body).getBytes(UTF_8);
+        return ("POST /v3/" + path + " HTTP/1.1\ncontent-length: " + LENGTH + headers + SEPARATOR + body)
+                .getBytes(UTF_8);
     }
 
     @Override
@@ -109,11 +117,17 @@ class DamagedRequestTest implements FuzzTarget {
         var http1 = new Http1(connection, account);
         int status = http1.ask(Request.of(input));
         if (connection.isOpen() && http1.isBetweenRequests) {
-            assertThat(http1.ask(Request.of(post("kv/put", "", "{}")))).as("the status of the next request").isEqualTo(200);
+            assertThat(http1.ask(Request.of(post("kv/put", "", "{}"))))
+                    .as("the status of the next request")
+                    .isEqualTo(200);
         }
         connection.finishAndReleaseAll();
-        assertThat(budget.usedBytes()).as("bytes in the budget after the connection was closed").isZero();
-        assertThat(allocator.metric().usedHeapMemory() + allocator.metric().usedDirectMemory()).as("bytes in buffers").isZero();
+        assertThat(budget.usedBytes())
+                .as("bytes in the budget after the connection was closed")
+                .isZero();
+        assertThat(allocator.metric().usedHeapMemory() + allocator.metric().usedDirectMemory())
+                .as("bytes in buffers")
+                .isZero();
         return status == 200;
     }
 
@@ -131,7 +145,10 @@ class DamagedRequestTest implements FuzzTarget {
         try {
             String[] start = request.head().getFirst().replace(" HTTP/1.1", "").split(" ", 2);
             headers.method(start[0]).path(start[1]);
-            request.head().stream().skip(1).map(line -> line.split(": ", 2)).forEach(field -> headers.add(field[0], field[1]));
+            request.head().stream()
+                    .skip(1)
+                    .map(line -> line.split(": ", 2))
+                    .forEach(field -> headers.add(field[0], field[1]));
         } catch (Exception notHttp2) {
             return; // the HTTP/2 layer would have refused these headers
         }
@@ -175,7 +192,8 @@ class DamagedRequestTest implements FuzzTarget {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             isBetweenRequests = message instanceof LastHttpContent;
-            needsAnswer |= isBetweenRequests || ((HttpObject) message).decoderResult().isFailure();
+            needsAnswer |=
+                    isBetweenRequests || ((HttpObject) message).decoderResult().isFailure();
             context.fireChannelRead(message);
         }
 

@@ -64,7 +64,7 @@ final class CrashPoints {
     private final RandomGenerator random;
     private final ArrayDeque<String> latest = new ArrayDeque<>();
     private final Set<List<String>> steps = new LinkedHashSet<>();
-    
+
     /** A kind of recovery is identified by the files that it finds and by its operations, without their numbers. */
     private final Set<Set<String>> recoveries = new HashSet<>();
 
@@ -105,7 +105,8 @@ final class CrashPoints {
             kind.add(withoutNumbers(next));
             if (isInterrupted) {
                 var unused = restart(
-                        left.afterRandomPowerLoss(), story + ", and loses power during its restart after '" + next + "'");
+                        left.afterRandomPowerLoss(),
+                        story + ", and loses power during its restart after '" + next + "'");
             }
         });
         LogPosition found = restart(left, story);

@@ -78,7 +78,8 @@ public final class CrashScenario {
         this.simulation = new Simulation(seed);
         this.network = new SimulatedNetwork(simulation, new Trace(0));
         this.random = simulation.random("crash drill");
-        ListServer.IDS.forEach(id -> disks.put(id, found.getOrDefault(id, new SimulatedDisk("disk", simulation.random("disk")))));
+        ListServer.IDS.forEach(id ->
+                disks.put(id, found.getOrDefault(id, new SimulatedDisk("disk", simulation.random("disk")))));
         this.disk = Objects.requireNonNull(disks.get(WATCHED));
         network.observe((parcel, arrival) -> noteMessage(parcel));
     }
@@ -90,7 +91,8 @@ public final class CrashScenario {
      */
     public static Result run(long seed, boolean isHosted) {
         var scenario = new CrashScenario(seed, isHosted, Map.of());
-        var points = new CrashPoints(scenario.disk, scenario::restartOn, scenario::workOn, scenario.simulation.random("crashes"));
+        var points = new CrashPoints(
+                scenario.disk, scenario::restartOn, scenario::workOn, scenario.simulation.random("crashes"));
         String stopped = scenario.goThroughAllProcedures();
         return new Result(
                 points.steps().stream().map(List::getLast).collect(Collectors.toCollection(TreeSet::new)),
@@ -131,7 +133,9 @@ public final class CrashScenario {
         if (applied.size() < FEWEST_COMMITTED) {
             return "a cluster with a connected majority has applied only " + applied.size() + " commands";
         }
-        return wrongAnswer().map(wrong -> "after a truncation, a snapshot and a restart, a server " + wrong).orElse(null);
+        return wrongAnswer()
+                .map(wrong -> "after a truncation, a snapshot and a restart, a server " + wrong)
+                .orElse(null);
     }
 
     /** Continues with a copy of the whole cluster, in which the watched server has this disk. */
@@ -192,8 +196,9 @@ public final class CrashScenario {
         var read = server(WATCHED).node().query(server(WATCHED)::numbers);
         simulation.runUntil(read::isDone, TIMEOUT);
         return switch (read.state()) {
-            case SUCCESS -> difference(read.resultNow(), Math.max(before, read.resultNow().size()))
-                    .map(wrong -> "answers a query with " + wrong);
+            case SUCCESS ->
+                difference(read.resultNow(), Math.max(before, read.resultNow().size()))
+                        .map(wrong -> "answers a query with " + wrong);
             case FAILED -> Optional.of("refuses a query: " + read.exceptionNow().getMessage());
             case RUNNING, CANCELLED -> Optional.of("does not answer a query within " + TIMEOUT.toSeconds() + " s");
         };
@@ -205,7 +210,8 @@ public final class CrashScenario {
         int same = Arrays.mismatch(state.toArray(), right);
         return same < 0
                 ? Optional.empty()
-                : Optional.of(state.size() + " commands where " + right.length + " are expected, and only the first " + same + " agree");
+                : Optional.of(state.size() + " commands where " + right.length + " are expected, and only the first "
+                        + same + " agree");
     }
 
     private void start(long id, SimulatedDisk itsDisk) {
@@ -309,7 +315,7 @@ public final class CrashScenario {
         if (found.currentTerm() < term
                 || (found.currentTerm() == term && votedFor != 0 && found.votedFor() != votedFor)) {
             throw new AssertionError("it has term " + found.currentTerm() + " and vote " + found.votedFor()
- + ", although it had announced term " + term + " and vote " + votedFor);
+                    + ", although it had announced term " + term + " and vote " + votedFor);
         }
         long index = restarted.stateMachine().appliedIndex();
         difference(restarted.numbers(), applied.headMap(index + 1).size()).ifPresent(wrong -> {

@@ -80,7 +80,10 @@ public interface FuzzTarget {
         try {
             check(input, directory);
         } catch (Exception | Error e) {
-            throw new AssertionError("expected success or a refusal for the input " + HexFormat.of().formatHex(input), e);
+            throw new AssertionError(
+                    "expected success or a refusal for the input "
+                            + HexFormat.of().formatHex(input),
+                    e);
         }
     }
 

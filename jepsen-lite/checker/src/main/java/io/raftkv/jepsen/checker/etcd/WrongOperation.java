@@ -48,7 +48,9 @@ public record WrongOperation(String path, EtcdMessage request) {
                 if (shown.get(i) instanceof Map<?, ?> response
                         && response.get(due.getKey()) instanceof Map<?, ?> inner
                         && Difference.between(inner, due.getValue().fields()) != null) {
-                    return new WrongOperation((path.isEmpty() ? "" : path + ".") + (i + 1), operations.get(i).only().getValue())
+                    return new WrongOperation(
+                                    (path.isEmpty() ? "" : path + ".") + (i + 1),
+                                    operations.get(i).only().getValue())
                             .innermost(inner, due.getValue().fields());
                 }
             }
@@ -59,7 +61,11 @@ public record WrongOperation(String path, EtcdMessage request) {
     /** The first comparison that is false. If all are true, the store may have misjudged any of them. */
     private List<EtcdMessage> decisiveComparisons(EtcdStore store) {
         List<EtcdMessage> all = request.messages("compare");
-        return all.stream().filter(compare -> !holds(compare, store)).findFirst().map(List::of).orElse(all);
+        return all.stream()
+                .filter(compare -> !holds(compare, store))
+                .findFirst()
+                .map(List::of)
+                .orElse(all);
     }
 
     private static boolean holds(EtcdMessage compare, EtcdStore store) {
@@ -78,7 +84,10 @@ public record WrongOperation(String path, EtcdMessage request) {
 
     /** Empty unless the requests concern exactly one key, because a guess would mislead. */
     private static String onlyKey(List<EtcdMessage> requests) {
-        var keys = requests.stream().map(one -> one.text("rangeEnd").isEmpty() ? one.text("key") : "").distinct().toList();
+        var keys = requests.stream()
+                .map(one -> one.text("rangeEnd").isEmpty() ? one.text("key") : "")
+                .distinct()
+                .toList();
         return keys.size() == 1 ? keys.getFirst() : "";
     }
 }

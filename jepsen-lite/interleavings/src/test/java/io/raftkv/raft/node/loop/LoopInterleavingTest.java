@@ -57,7 +57,9 @@ class LoopInterleavingTest {
         }
 
         void assertNoOverlap() {
-            assertThat(hasOverlapped).as("a turn ran during another one, or after close()").isFalse();
+            assertThat(hasOverlapped)
+                    .as("a turn ran during another one, or after close()")
+                    .isFalse();
         }
 
         void assertFinished() {
@@ -75,17 +77,19 @@ class LoopInterleavingTest {
             var body = new Body();
             var done = new Signal();
             var loop = new ThreadLoop("worker", body, () -> 0);
-            race.thread(() -> {
-                try (loop) {
-                    body.work.add(done::set);
-                    loop.start();
-                    done.await(); // so that one preemption is enough to meet the loop while it falls asleep
-                    (isTimed ? body.addTimed(done::set) : body.add(done::set)).run();
-                    Runnable call = takesTurn ? loop::takeTurn : loop::wake;
-                    call.run();
-                    done.await();
-                }
-            }, body::enter);
+            race.thread(
+                    () -> {
+                        try (loop) {
+                            body.work.add(done::set);
+                            loop.start();
+                            done.await(); // so that one preemption is enough to meet the loop while it falls asleep
+                            (isTimed ? body.addTimed(done::set) : body.add(done::set)).run();
+                            Runnable call = takesTurn ? loop::takeTurn : loop::wake;
+                            call.run();
+                            done.await();
+                        }
+                    },
+                    body::enter);
             race.atEnd(body::assertFinished);
         });
     }

@@ -51,12 +51,16 @@ class AdmissionInterleavingTest {
             var calls = new OpenCalls(ONE_CALL, "clients");
             var call = new RecordedCall<>(WATCH);
             race.thread(calls::endAll);
-            race.thread(() -> calls.interceptCall(call, new Metadata(), (open, headers) -> onHalfClose(() -> {
-                open.sendMessage(WatchResponse.getDefaultInstance());
-                if (ends) {
-                    open.close(Status.OK, new Metadata());
-                }
-            })).onHalfClose());
+            race.thread(() -> calls.interceptCall(
+                            call,
+                            new Metadata(),
+                            (open, headers) -> onHalfClose(() -> {
+                                open.sendMessage(WatchResponse.getDefaultInstance());
+                                if (ends) {
+                                    open.close(Status.OK, new Metadata());
+                                }
+                            }))
+                    .onHalfClose());
             race.atEnd(() -> assertThat(call.status()).as("the call's status").isNotNull());
         });
     }
@@ -83,7 +87,9 @@ class AdmissionInterleavingTest {
             var headers = new Metadata();
             headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
             race.thread(() -> hasLeader.set(true), scheduler::runDue);
-            race.thread(() -> required.interceptCall(call, headers, (open, same) -> onHalfClose(() -> {})), scheduler::runDue);
+            race.thread(
+                    () -> required.interceptCall(call, headers, (open, same) -> onHalfClose(() -> {})),
+                    scheduler::runDue);
             race.atEnd(() -> {
                 hasLeader.set(false);
                 scheduler.advance(timeout);

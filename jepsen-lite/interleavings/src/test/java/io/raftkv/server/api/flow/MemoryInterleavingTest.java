@@ -35,8 +35,10 @@ class MemoryInterleavingTest {
     private static final class Calls {
         private final ManualEventLoop timer = new ManualEventLoop();
         private final MemoryBudget budget = new MemoryBudget(LIMIT, timer);
-        private final Charge holding = budget.open("first", Duration.ofMinutes(1), () -> {}).open();
-        private final Charge asking = budget.open("second", Duration.ofMinutes(1), () -> {}).open();
+        private final Charge holding =
+                budget.open("first", Duration.ofMinutes(1), () -> {}).open();
+        private final Charge asking =
+                budget.open("second", Duration.ofMinutes(1), () -> {}).open();
 
         Calls() {
             holding.force(LARGE);
@@ -91,12 +93,16 @@ class MemoryInterleavingTest {
             var reserved = new Signal();
             var memory = new ResponseMemory(calls.asking, 1, reserved::set);
             race.thread(calls.holding::close, calls.timer::runDue);
-            race.thread(() -> {
-                while (!memory.reserve(LARGE)) {
-                    reserved.await();
-                }
-                assertThat(memory.send(LARGE, false)).as("the reserved response is sent").isTrue();
-            }, memory::drained);
+            race.thread(
+                    () -> {
+                        while (!memory.reserve(LARGE)) {
+                            reserved.await();
+                        }
+                        assertThat(memory.send(LARGE, false))
+                                .as("the reserved response is sent")
+                                .isTrue();
+                    },
+                    memory::drained);
             race.atEnd(() -> calls.assertUsed(0));
         });
     }
@@ -107,12 +113,19 @@ class MemoryInterleavingTest {
             var calls = new Calls();
             var served = new AtomicReference<ServerCall<PutRequest, PutResponse>>();
             var gate = new RequestGate(calls.holding, calls.timer, () -> true, RequestGate.Source.PAID);
-            var events = ChargedCall.start(new RecordedCall<>(KVGrpc.getPutMethod()), new Metadata(), (call, headers) -> {
-                served.set(call);
-                return new ServerCall.Listener<>() {};
-            }, gate, 1);
+            var events = ChargedCall.start(
+                    new RecordedCall<>(KVGrpc.getPutMethod()),
+                    new Metadata(),
+                    (call, headers) -> {
+                        served.set(call);
+                        return new ServerCall.Listener<>() {};
+                    },
+                    gate,
+                    1);
             events.onHalfClose();
-            race.thread(() -> served.get().sendMessage(PutResponse.getDefaultInstance()), () -> served.get().close(Status.OK, new Metadata()));
+            race.thread(
+                    () -> served.get().sendMessage(PutResponse.getDefaultInstance()),
+                    () -> served.get().close(Status.OK, new Metadata()));
             race.thread(events::onCancel);
             race.atEnd(() -> calls.assertUsed(0));
         });
