@@ -98,6 +98,13 @@ class SimulatedWorldTest {
         assertThat(runWith(spec, "late-progress.txt").isGood()).isTrue();
     }
 
+    @Test
+    void memberWhoseMigrationWaitsForSpaceMayHaveOtherRecords() throws IOException {
+        var spec = new TestSpec("register", "one-way+kill", 3, 3, 40, Duration.ofSeconds(11), 5065).conditions(Conditions.DRAWN);
+        assertThat(runWith(spec, "waiting-migration.txt").findings())
+                .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
+    }
+
     /** The removal of another server begins only then, and needs the one that stays away. */
     @Test
     void lateChangeOfMembersMayNeedTheServerThatStaysAway() throws IOException {

@@ -71,11 +71,16 @@ public final class ValueMigration {
         transaction.put(Space.META, POSITION_KEY, FINISHED);
     }
 
+    /** Whether there may be values left to move. Each member does that at its own pace. */
+    public static boolean isPending(ReadView view) {
+        return StoreState.of(view).separatesValues() && !Arrays.equals(view.get(Space.META, POSITION_KEY), FINISHED);
+    }
+
     /** Moves some values. {@link #merge} must follow. */
     Outcome step() {
         try (var view = store.view()) {
             byte[] position = view.get(Space.META, POSITION_KEY);
-            if (!StoreState.of(view).separatesValues() || Arrays.equals(position, FINISHED)) {
+            if (!isPending(view)) {
                 return Outcome.NOTHING;
             }
             if (!hasBegun) {
