@@ -229,6 +229,7 @@ public final class Watcher implements AutoCloseable {
         var offer = offeredTo;
         if (offer != null && offer.isDone()) {
             offeredTo = null;
+            // The caller may have completed the future itself, as with completeOnTimeout.
             if (!offer.isCompletedExceptionally() && arrived.element().equals(offer.resultNow())) {
                 arrived.remove();
                 requestMore();

@@ -125,7 +125,7 @@ public final class Kvctl {
     /** Builds only the command that the words certainly name, because building all takes longer than most requests. */
     private CommandLine commandLine(List<String> words) {
         String first = words.stream()
-                .filter(word -> !(word.startsWith("--") && word.contains("=")))
+                .filter(word -> !(word.startsWith("--") && word.contains("=")) || word.startsWith("--help"))
                 .findFirst()
                 .orElse("");
         var commands = commands();

@@ -1,5 +1,6 @@
 package io.raftkv.server.diagnose;
 
+import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Replica;
@@ -83,11 +84,26 @@ final class DirectoryReader {
         }
     }
 
-    /** The rest of a log may have the latest names of keyspaces and the latest alarms, so it is applied to the copy. */
+    /**
+     * The rest of a log may have the latest names of keyspaces and the latest alarms, so it is applied to the copy. Its last entries
+     * may not be committed, which one directory cannot tell.
+     */
     private static void applyLog(StoredReplica replica) {
         var log = replica.log();
         if (log != null) {
             log.applyAll(index -> {});
+        }
+    }
+
+    /** Applies the log of a sound replica. A failure concerns only that replica, so it must not end the diagnosis. */
+    private static String damageAfterLog(StoredReplica replica) {
+        try {
+            if (replica.damage().isEmpty()) {
+                applyLog(replica);
+            }
+            return replica.damage();
+        } catch (DamagedStoreException damaged) {
+            return String.valueOf(damaged.getMessage());
         }
     }
 
@@ -105,11 +121,10 @@ final class DirectoryReader {
                     && (keyspace == null || keyspace.replica(replica.server()) == null);
             if (!isRemoved) {
                 try (var opened = member.open(replica)) {
-                    applyLog(opened);
                     String name = keyspace == null ? "group-" + Long.toHexString(replica.group()) : keyspace.name();
                     replicas.add(new Directory.KeyspaceReplica(
                             name,
-                            opened.damage(),
+                            damageAfterLog(opened),
                             !opened.store().alarms().list().isEmpty()));
                 }
             }

@@ -2,6 +2,8 @@ package io.raftkv.server.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.server.mvcc.PageCounts;
+import io.raftkv.server.mvcc.Interval;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
@@ -128,5 +130,18 @@ class StoreInterleavingTest {
         } catch (KvException e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void countOfAPageIsFoundWhileAnotherOneIsRemembered() {
+        Race.explore(100, race -> {
+            var all = new Interval(KEY, KEY.concat(KEY));
+            var counts = new PageCounts();
+            counts.rememberRest(all, 1, 10);
+            counts.rememberRest(all, 2, 20);
+            race.thread(() -> counts.rememberRest(all, 3, 30));
+            race.thread(() -> assertThat(counts.nearest(all, 1)).isEqualTo(new PageCounts.Known(KEY, 10)));
+            race.atEnd(() -> assertThat(counts.nearest(all, 3)).isEqualTo(new PageCounts.Known(KEY, 30)));
+        });
     }
 }

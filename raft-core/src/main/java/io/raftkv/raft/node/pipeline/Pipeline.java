@@ -69,7 +69,7 @@ public final class Pipeline<R> {
     private final Listeners listeners;
 
     /** The unanswered calls of {@link #readLog}, whose jobs may be in either of two queues when the node stops. */
-    private final Queue<CompletableFuture<?>> logReads = new ConcurrentLinkedQueue<>();
+    private final Queue<LogWriter.Job.ReadForOwner> logReads = new ConcurrentLinkedQueue<>();
 
     private volatile RaftException.@Nullable Stopped stopped;
 
@@ -201,8 +201,8 @@ public final class Pipeline<R> {
 
     public CompletableFuture<List<LogEntry>> readLog(long fromIndex, long maxBytes) {
         var job = new LogWriter.Job.ReadForOwner(fromIndex, maxBytes, new CompletableFuture<>());
-        logReads.add(job.entries());
-        var unused = job.entries().whenComplete((entries, failure) -> logReads.remove(job.entries()));
+        logReads.add(job);
+        var unused = job.entries().whenComplete((entries, failure) -> logReads.remove(job));
         var reason = stopped; // read after the addition, so that either this method or close() answers
         if (reason == null) {
             inbox.complete(() -> writer.submit(job));
@@ -252,7 +252,7 @@ public final class Pipeline<R> {
         status.close();
         writer.close();
         stopped = reason;
-        logReads.forEach(read -> read.completeExceptionally(reason));
+        logReads.forEach(read -> read.entries().completeExceptionally(reason));
         requests.stop(reason); // before the loops that wait for the state machine, which may block
         snapshots.loop().close();
         applier.loop().close();
