@@ -297,6 +297,7 @@ final class Mutants {
                 Map.entry("drilled", DrilledMistakes.ALL),
                 Map.entry("modules", ModuleMistakes.ALL),
                 Map.entry("process", ProcessMistakes.ALL),
+                Map.entry("random", RandomFileBugs.ALL),
                 Map.entry("rare", RareMistakes.ALL),
                 Map.entry("route", RouteMistakes.ALL),
                 Map.entry("service", ServiceMistakes.ALL),
