@@ -108,12 +108,12 @@ public final class Campaign {
      * Makes sequences a part of a search in the simulation. The search must have a time.
      *
      * @param tests the test of each turn, from 0
-     * @param turnsAtOnce so many follow each other without a pause
+     * @param turnsWithoutPause so many follow each other without a pause
      */
-    public void interleave(LongFunction<TestSpec> tests, int turnsAtOnce, Worlds worker) {
+    public void interleave(LongFunction<TestSpec> tests, int turnsWithoutPause, Worlds worker) {
         sequences = new SequenceTurns(
                 turn -> runSequence(worker, tests.apply(turn)),
-                turnsAtOnce,
+                turnsWithoutPause,
                 requireNonNull(options.within()),
                 this::elapsed);
     }
@@ -192,6 +192,7 @@ public final class Campaign {
             sequences.runIfDue();
         }
         try {
+            // The lowest failing seed is reported, unless this thread may have spent a long time on real servers.
             if (violation == null || realRuns == null) {
                 perform(worlds, plan);
             }
@@ -206,10 +207,10 @@ public final class Campaign {
         }
     }
 
-    /** Runs and records a test. In a search, a violation that the machine may have caused needs a second run. */
+    /** Runs and records a test. In a search or a sequence, a violation that the machine may have caused needs a second run. */
     private TestResult perform(Worlds worlds, Plan plan) {
         FinishedRun run = runOnce(worlds, plan);
-        if (isSearch && (run.result().isViolated() || hasHung(run))) {
+        if ((isSearch || run.isSequence()) && (run.result().isViolated() || hasHung(run))) {
             run = confirmed(worlds, run);
         } else if (isKeptAsWarning(run)) {
             report.keepWarning(run).ifPresent(this::note);

@@ -18,7 +18,7 @@ final class SequenceTurns {
     private static final Duration USUAL_LENGTH = Duration.ofSeconds(15);
 
     private final LongConsumer sequence;
-    private final int turnsAtOnce;
+    private final int turnsWithoutPause;
     private final Duration lastStart;
     private final Supplier<Duration> clock;
     private Duration due = FIRST;
@@ -32,9 +32,9 @@ final class SequenceTurns {
      * @param sequence runs the sequence of a turn, from 0
      * @param clock the time since the search began
      */
-    SequenceTurns(LongConsumer sequence, int turnsAtOnce, Duration within, Supplier<Duration> clock) {
+    SequenceTurns(LongConsumer sequence, int turnsWithoutPause, Duration within, Supplier<Duration> clock) {
         this.sequence = sequence;
-        this.turnsAtOnce = turnsAtOnce;
+        this.turnsWithoutPause = turnsWithoutPause;
         this.lastStart = within.minus(USUAL_LENGTH);
         this.clock = clock;
     }
@@ -59,7 +59,7 @@ final class SequenceTurns {
 
     private synchronized void finish(Duration begin) {
         Duration now = clock.get();
-        due = turn < turnsAtOnce ? now : now.plus(now.minus(begin));
+        due = turn < turnsWithoutPause ? now : now.plus(now.minus(begin));
         runner = null;
         if (hasEnded) {
             var unused = Thread.interrupted(); // the interrupt of end() concerns only the sequence

@@ -471,9 +471,11 @@ final class RunCommand extends Subcommand {
             return;
         }
         // Two rounds try each kind with and without TLS. A single thread must also simulate meanwhile.
-        int turnsAtOnce = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
+        int turnsWithoutPause = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
         campaign.interleave(
-                turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn), turnsAtOnce, quiet(worker::open));
+                turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn),
+                turnsWithoutPause,
+                quiet(worker::open));
     }
 
     private RunReport reportOfRun(String moreFlags) {

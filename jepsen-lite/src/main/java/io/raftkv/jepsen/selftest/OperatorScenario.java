@@ -100,7 +100,8 @@ final class OperatorScenario {
             return new Finding(CHECK, new Verdict.Valid("snapshots, users and a restore work"));
         } catch (ScenarioFailure failure) {
             return new Finding(
-                    failure.isLate() ? "recovery" : CHECK, new Verdict.Invalid(String.valueOf(failure.getMessage())));
+                    ScenarioFailure.isLate(failure) ? "recovery" : CHECK,
+                    new Verdict.Invalid(String.valueOf(failure.getMessage())));
         } catch (RequestRefusedException refused) {
             return new Finding(CHECK, new Verdict.Invalid("a correct request was refused: " + refused.getMessage()));
         } catch (UnavailableException unanswered) {

@@ -9,9 +9,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.ToIntBiFunction;
+import java.util.regex.Pattern;
 
 /** The exit status and the output of {@code kvctl} or {@code kvutl}, which run in this JVM. */
 public record CommandResult(String command, int status, String out, String err) {
+
+    private static final Pattern TIMEOUT = Pattern.compile("outcome unknown|no response in time|timed out|no leader");
 
     /** Runs {@code kvctl} with this standard input. */
     public static CommandResult kvctl(String input, List<String> words) {
@@ -35,8 +38,9 @@ public record CommandResult(String command, int status, String out, String err) 
     /** Returns the standard output. Throws a {@link ScenarioFailure} for any other exit status. */
     public String require(int expected) {
         if (status != expected) {
-            throw ScenarioFailure.mismatch(
+            var failure = ScenarioFailure.mismatch(
                     "the exit status of " + command, status + ", after " + (err + out).strip(), expected);
+            throw TIMEOUT.matcher(err).find() ? ScenarioFailure.late(String.valueOf(failure.getMessage())) : failure;
         }
         return out;
     }

@@ -6,6 +6,7 @@ import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.UnavailableException;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.raft.node.RaftException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,14 @@ public final class ScenarioFailure extends RuntimeException {
 
     private static final int LONGEST_VALUE = 400;
 
+    private static final List<Class<?>> TIMEOUTS = List.of(
+            TimeoutException.class,
+            UnavailableException.class,
+            OutcomeUnknownException.class,
+            RaftException.NoLeader.class,
+            RaftException.OutcomeUnknown.class,
+            RaftException.TimedOut.class);
+
     private final boolean isLate;
 
     private ScenarioFailure(String message, boolean isLate) {
@@ -33,9 +42,12 @@ public final class ScenarioFailure extends RuntimeException {
         this.isLate = isLate;
     }
 
-    /** Whether a wait has timed out, which the machine may have caused. */
-    public boolean isLate() {
-        return isLate;
+    /** Whether an exception or one of its causes means that a wait has timed out, which the machine may have caused. */
+    public static boolean isLate(@Nullable Throwable thrown) {
+        return thrown instanceof ScenarioFailure failure
+                ? failure.isLate
+                : thrown != null
+                        && (TIMEOUTS.stream().anyMatch(type -> type.isInstance(thrown)) || isLate(thrown.getCause()));
     }
 
     /** A wait has timed out. */
@@ -50,7 +62,9 @@ public final class ScenarioFailure extends RuntimeException {
 
     /** Something is not as expected; {@code what} names it and its place, such as "the keys of lease 7 at n2". */
     public static ScenarioFailure mismatch(String what, @Nullable Object found, @Nullable Object expected) {
-        return new ScenarioFailure(what + "\n  expected: " + show(expected) + "\n  seen:     " + show(found), false);
+        return new ScenarioFailure(
+                what + "\n  expected: " + show(expected) + "\n  seen:     " + show(found),
+                found instanceof Throwable thrown && isLate(thrown));
     }
 
     /** Fails with a text that must itself say what was expected and seen. */
@@ -103,10 +117,7 @@ public final class ScenarioFailure extends RuntimeException {
             if (type.isInstance(thrown)) {
                 return type.cast(thrown);
             }
-            var failure = mismatch(what, thrown, type.getSimpleName());
-            throw thrown instanceof UnavailableException || thrown instanceof OutcomeUnknownException
-                    ? late(String.valueOf(failure.getMessage()))
-                    : failure;
+            throw mismatch(what, thrown, type.getSimpleName());
         }
         throw mismatch(what, "success", type.getSimpleName());
     }

@@ -53,6 +53,11 @@ public final class VirtualTime {
         new File("/proc/pause/" + rounds).mkdir();
     }
 
+    /** Makes the process end when its standard input is closed, which means that the tester is gone. */
+    public static void exitWithTester() {
+        new File("/proc/tie").mkdir();
+    }
+
     /** Ends the process at once. */
     public static void exit(int status) {
         new File("/proc/exit/" + status).mkdir();

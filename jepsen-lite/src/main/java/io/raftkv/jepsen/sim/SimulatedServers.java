@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.sim;
 
-import io.raftkv.server.mvcc.ValueMigration;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -47,6 +46,7 @@ import io.raftkv.raft.storage.Disk;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.KvHash;
+import io.raftkv.server.mvcc.ValueMigration;
 import io.raftkv.server.replica.Replica;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
@@ -476,7 +476,9 @@ public final class SimulatedServers implements Servers<Attempt> {
         comparable.forEach(id -> records.put(id, unobserved(() -> {
             try (var view = Objects.requireNonNull(memories.get(id)).view()) {
                 // A member may have no space for the migration, which changes records but no answer.
-                return ValueMigration.isPending(view) ? Set.<String>of() : new LinkedHashSet<>(StoreContents.contents(view));
+                return ValueMigration.isPending(view)
+                        ? Set.<String>of()
+                        : new LinkedHashSet<>(StoreContents.contents(view));
             }
         })));
         records.values().removeIf(Set::isEmpty);

@@ -255,11 +255,18 @@ static int is_frozen(const char *path) {
     return result;
 }
 
+static void *exit_when_input_ends(void *unused) {
+    while (REAL(poll)(&(struct pollfd){STDIN_FILENO}, 1, -1) <= 0) {}
+    _exit(1);
+}
+
+// mkdir("/proc/tie") ends the process when its standard input is closed, even if time stands still.
 // mkdir("/proc/exit/STATUS") ends the process. A JVM that exits waits for a timeout, while its halted threads count as working.
 // mkdir("/proc/pause/N") returns when all other threads wait, after they were woken N more times.
 int mkdir(const char *path, mode_t mode) {
     int status;
     if (sscanf(path, "/proc/exit/%d", &status) == 1) _exit(status);
+    if (strcmp(path, "/proc/tie") == 0) return REAL(pthread_create)(&(pthread_t){0}, NULL, exit_when_input_ends, NULL);
     if (sscanf(path, "/proc/pause/%d", &rounds_to_pause) == 1) return await((struct waiter){&rounds_to_pause, -1, NEVER}, NULL);
     pthread_mutex_lock(&lock);
     int has_failed = changes_left < 0;

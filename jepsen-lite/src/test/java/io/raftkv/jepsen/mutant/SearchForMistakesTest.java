@@ -88,9 +88,12 @@ class SearchForMistakesTest {
                 .orElseThrow()
                 .group(1);
         if (!PASSED.contains(again)) {
-            assertThat(start("", again, OUTPUTS.resolve("unchanged.log")).waitFor())
-                    .as("the exit status of %s with the unchanged code", again)
-                    .isNotEqualTo(1);
+            Path unchanged = OUTPUTS.resolve("unchanged.log");
+            start("", again.replace("'", ""), unchanged).waitFor();
+            assertThat(unchanged)
+                    .content()
+                    .containsPattern("seed \\d+: good|unknown: test: ")
+                    .doesNotContain("violation:");
             PASSED.add(again);
         }
         note(mutant, millis / 1000 + " | " + again);

@@ -100,7 +100,8 @@ class SimulatedWorldTest {
 
     @Test
     void memberWhoseMigrationWaitsForSpaceMayHaveOtherRecords() throws IOException {
-        var spec = new TestSpec("register", "one-way+kill", 3, 3, 40, Duration.ofSeconds(11), 5065).conditions(Conditions.DRAWN);
+        var spec = new TestSpec("register", "one-way+kill", 3, 3, 40, Duration.ofSeconds(11), 5065)
+                .conditions(Conditions.DRAWN);
         assertThat(runWith(spec, "waiting-migration.txt").findings())
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }

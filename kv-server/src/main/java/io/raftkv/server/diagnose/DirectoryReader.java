@@ -1,6 +1,5 @@
 package io.raftkv.server.diagnose;
 
-import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Replica;
@@ -12,6 +11,7 @@ import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.recovery.StoppedMember;
 import io.raftkv.server.recovery.StoredReplica;
+import io.raftkv.server.store.DamagedStoreException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

@@ -2,8 +2,6 @@ package io.raftkv.server.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.server.mvcc.PageCounts;
-import io.raftkv.server.mvcc.Interval;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;

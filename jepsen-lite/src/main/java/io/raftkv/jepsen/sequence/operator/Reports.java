@@ -62,8 +62,10 @@ record Reports(Operator operator, KvCluster cluster) {
             requireEqual("the obstacles to a restart", obstacles, List.of());
         };
         operator.use(DEFAULT, client -> eventually(() -> check.accept(client)));
-        String row = "%s, started, n%d, %s, %s, false";
-        awaitRows("member list", n -> row.formatted(operator.id(n), n, cluster.peerUrl(n), cluster.clientUrl(n)));
+        awaitRows(
+                "member list",
+                n -> "%s, started, n%d, %s, %s, false"
+                        .formatted(operator.id(n), n, cluster.peerUrl(n), cluster.clientUrl(n)));
         String machine = "n" + cluster.running().toString().replaceAll("[, ]", "");
         var rows = new ArrayList<String>();
         operator.settings.forEach((name, it) -> rows.add("%s, ready, %s,( %2$s){%d}, %d MB, %d/s, %3$d"
@@ -81,9 +83,11 @@ record Reports(Operator operator, KvCluster cluster) {
             awaitRows("endpoint hashkv --keyspace=" + keyspace, it -> cluster.endpoint(it) + rest);
         });
         int leader = cluster.leader();
-        String row = "%s, %s, .*B, %b, false, \\d+, (\\d+), \\1, (, , false)?";
         for (String command : List.of("endpoint status", "status -w simple")) {
-            awaitRows(command, it -> row.formatted(cluster.endpoint(it), operator.id(it), it == leader));
+            awaitRows(
+                    command,
+                    it -> "%s, %s, .*B, %b, false, \\d+, (\\d+), \\1, (, , false)?"
+                            .formatted(cluster.endpoint(it), operator.id(it), it == leader));
         }
         awaitDiagnosis("");
     }

@@ -23,7 +23,7 @@ public enum SequenceKind {
     BOOTSTRAP("an operator wipes, restores and recovers servers, and leaves flags in place"),
     LIBRARY_BOOTSTRAP("the same for a service on RaftServer");
 
-    /** The order of a search. The last two kinds take only some of their steps in a run, and are short. */
+    /** The order of a search. The last two kinds are short and take only some of their steps, so they have three turns. */
     public static final List<SequenceKind> ROUND = List.of(
             LIBRARY,
             CLIENTS,

@@ -10,7 +10,7 @@ import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
-import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+import io.raftkv.jepsen.sequence.worker.WorkerMessage.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class SequenceWorld implements World, Retelling {
     private final List<Event> events = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
-    private WorkerMessage last = new WorkerMessage(Type.NOTE, 0, "");
+    private WorkerMessage last = new WorkerMessage(MessageType.NOTE, 0, "");
     private long nanos;
     private long reported = System.nanoTime();
     private String log = "";
@@ -65,9 +65,11 @@ final class SequenceWorld implements World, Retelling {
             last = worker.next();
         } while (record(last));
         log = worker.log();
-        if (last.type() == Type.IMPOSSIBLE || log.contains("No space left on device")) {
+        if (last.type() == MessageType.IMPOSSIBLE || log.contains("No space left on device")) {
             throw new HarnessException(
-                    last.type() == Type.IMPOSSIBLE ? last.text() : "the disk with the temporary directory is full");
+                    last.type() == MessageType.IMPOSSIBLE
+                            ? last.text()
+                            : "the disk with the temporary directory is full");
         }
     }
 
@@ -113,15 +115,15 @@ final class SequenceWorld implements World, Retelling {
     /** A search confirms this finding with a second run, because TCP's timers are real, and the kernel may kill a process. */
     @Override
     public void checkRecovery(List<Finding> findings) {
-        boolean isLate = last.type() == Type.LATE || last.type() == Type.EXITED;
+        boolean isLate = last.type() == MessageType.LATE || last.type() == MessageType.EXITED;
         findings.add(new Finding("recovery", isLate ? failure() : new Verdict.Valid("no wait has timed out")));
     }
 
     @Override
     public void judge(Verdict tested, List<Finding> findings) {
-        if (last.type() == Type.WRONG) {
+        if (last.type() == MessageType.WRONG) {
             findings.add(new Finding(CHECK, failure()));
-        } else if (last.type() == Type.PASSED) {
+        } else if (last.type() == MessageType.PASSED) {
             findings.add(new Finding(CHECK, new Verdict.Valid(steps.size() + " steps had the expected results")));
         }
         var bug = LOGGED_BUG.matcher(log);
@@ -132,7 +134,7 @@ final class SequenceWorld implements World, Retelling {
 
     @Override
     public void tearDown(List<Finding> findings) {
-        if (last.type() != Type.PASSED) {
+        if (last.type() != MessageType.PASSED) {
             worker.kill();
         }
     }

@@ -12,7 +12,7 @@ import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.sequence.PeerNetwork;
 import io.raftkv.jepsen.sequence.VirtualTime;
-import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
+import io.raftkv.jepsen.sequence.worker.WorkerMessage.MessageType;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +41,11 @@ public final class Worker implements AutoCloseable {
     /** Real time. A thread that spins or blocks in the kernel stops the virtual time, so the worker cannot notice that itself. */
     private static final Duration LONGEST_SILENCE = ProcessTrial.TIME_LIMIT.multipliedBy(2);
 
+    /** The exit statuses after SIGINT and SIGTERM. */
+    private static final int INTERRUPTED = 130;
+
+    private static final int TERMINATED = 143;
+
     private static final List<String> JVM_FLAGS = List.of(
             "-ea",
             "-Xmx1g",
@@ -65,6 +70,7 @@ public final class Worker implements AutoCloseable {
     private final Path library = temp.path().resolve("virtual-time.so");
     private BlockingQueue<WorkerMessage> messages = new LinkedBlockingQueue<>();
     private @Nullable TestedProcess process;
+    private volatile boolean isClosed;
 
     /** The {@code changes} are directories with classes that replace the project's, such as an injected bug. */
     public Worker(List<Path> changes) {
@@ -140,7 +146,10 @@ public final class Worker implements AutoCloseable {
             builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_") || name.startsWith("KVCTL_"));
             return builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
         });
-        temp.atEnd(started::kill);
+        temp.atEnd(() -> {
+            isClosed = true;
+            started.kill();
+        });
         var own = new LinkedBlockingQueue<WorkerMessage>();
         messages = own;
         Thread.ofPlatform().daemon().start(() -> read(started.process(), own));
@@ -154,17 +163,24 @@ public final class Worker implements AutoCloseable {
             // The same as the end of the output.
         }
         int status = process.onExit().join().exitValue();
-        messages.add(new WorkerMessage(Type.EXITED, 0, "the process of the servers has ended with status " + status));
+        if (status == INTERRUPTED || status == TERMINATED) {
+            messages.add(new WorkerMessage(MessageType.IMPOSSIBLE, 0, "the run was stopped"));
+        }
+        messages.add(
+                new WorkerMessage(MessageType.EXITED, 0, "the process of the servers has ended with status " + status));
     }
 
     /** Waits for the next message. */
     WorkerMessage next() {
         try {
             var message = messages.poll(LONGEST_SILENCE.toSeconds(), TimeUnit.SECONDS);
+            if (isClosed) {
+                throw new HarnessException("the run was stopped");
+            }
             return message != null
                     ? message
                     : new WorkerMessage(
-                            Type.LATE,
+                            MessageType.LATE,
                             0,
                             "nothing has happened for " + LONGEST_SILENCE.toSeconds()
                                     + " s of real time; a thread may be spinning");

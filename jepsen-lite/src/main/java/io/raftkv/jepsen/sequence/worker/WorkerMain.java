@@ -2,15 +2,14 @@ package io.raftkv.jepsen.sequence.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.client.OutcomeUnknownException;
-import io.raftkv.client.UnavailableException;
+import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.sequence.ScenarioFailure;
 import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.VirtualTime;
-import io.raftkv.jepsen.sequence.worker.WorkerMessage.Type;
-import io.raftkv.server.store.rocksdb.DirectoryTree;
+import io.raftkv.jepsen.sequence.worker.WorkerMessage.MessageType;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -29,6 +28,10 @@ final class WorkerMain implements SequenceRun.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerMain.class);
     private static final Duration LONGEST_STEP = Duration.ofMinutes(10);
+
+    /** So that the exception of a thread that is left over counts for its own sequence. */
+    private static final Duration AFTER_STOP = Duration.ofSeconds(30);
+
     private static final int FRAMES_SHOWN = 5;
 
     private final PrintStream tester = new PrintStream(System.out, true, UTF_8);
@@ -38,6 +41,7 @@ final class WorkerMain implements SequenceRun.Listener {
     private WorkerMain() {}
 
     public static void main(String[] arguments) throws Exception {
+        VirtualTime.exitWithTester();
         var worker = new WorkerMain();
         System.setOut(System.err);
         Thread.setDefaultUncaughtExceptionHandler(worker::fail);
@@ -53,13 +57,18 @@ final class WorkerMain implements SequenceRun.Listener {
 
     private void run(SequenceKind kind, long seed) throws Exception {
         sequenceBegun = System.nanoTime();
-        Path directory = Files.createTempDirectory("sequence-").toRealPath();
+        Path directory =
+                Path.of(System.getProperty("java.io.tmpdir")).toRealPath().resolve("sequence");
+        TempDirectory.delete(directory); // that of the sequence before
+        Files.createDirectory(directory);
         var run = new SequenceRun(seed, directory, this);
         kind.run(run);
-        run.step("stop", run::finish);
-        DirectoryTree.delete(directory);
+        run.step("stop", () -> {
+            run.finish();
+            VirtualTime.sleep(AFTER_STOP);
+        });
         saveCoverage();
-        send(Type.PASSED, "");
+        send(MessageType.PASSED, "");
     }
 
     /** JaCoCo's agent cannot be asked over a socket here, because its thread would stop the virtual time. */
@@ -77,22 +86,21 @@ final class WorkerMain implements SequenceRun.Listener {
             VirtualTime.sleep(Duration.ofMinutes(1));
         }
         exit(
-                Type.LATE,
+                MessageType.LATE,
                 "it has not ended after " + LONGEST_STEP.toMinutes() + " minutes, and waits"
                         + ownFrames(main.getStackTrace()));
     }
 
     private void fail(Thread thread, Throwable thrown) {
         LOG.error("the sequence has failed", thrown);
+        var type = ScenarioFailure.isLate(thrown) ? MessageType.LATE : MessageType.WRONG;
         switch (thrown) {
-            case ScenarioFailure failure ->
-                exit(failure.isLate() ? Type.LATE : Type.WRONG, String.valueOf(failure.getMessage()));
-            case HarnessException impossible -> exit(Type.IMPOSSIBLE, String.valueOf(impossible.getMessage()));
+            case ScenarioFailure failure -> exit(type, String.valueOf(failure.getMessage()));
+            case HarnessException impossible -> exit(MessageType.IMPOSSIBLE, String.valueOf(impossible.getMessage()));
+            case IOException failed -> exit(MessageType.IMPOSSIBLE, "the tester cannot use its files: " + failed);
             default ->
                 exit(
-                        thrown instanceof UnavailableException || thrown instanceof OutcomeUnknownException
-                                ? Type.LATE
-                                : Type.WRONG,
+                        type,
                         "expected success, but the thread " + thread.getName() + " got " + thrown
                                 + ownFrames(thrown.getStackTrace()));
         }
@@ -110,29 +118,26 @@ final class WorkerMain implements SequenceRun.Listener {
     public void begun(String step) {
         stepBegun = System.nanoTime();
         LOG.info("step: {}", step);
-        send(Type.BEGUN, step);
+        send(MessageType.BEGUN, step);
     }
 
     @Override
     public void ended(String step) {
-        send(Type.ENDED, step);
+        send(MessageType.ENDED, step);
     }
 
     @Override
     public void noted(String text) {
         LOG.info("{}", text);
-        send(Type.NOTE, text);
+        send(MessageType.NOTE, text);
     }
 
-    private synchronized void exit(Type type, String text) {
+    private synchronized void exit(MessageType type, String text) {
         send(type, text);
         VirtualTime.exit(1);
     }
 
-    private synchronized void send(Type type, String text) {
+    private synchronized void send(MessageType type, String text) {
         tester.println(new WorkerMessage(type, System.nanoTime() - sequenceBegun, text).line());
-        if (tester.checkError()) {
-            VirtualTime.exit(1);
-        }
     }
 }

@@ -7,11 +7,11 @@ import com.google.gson.Gson;
  *
  * @param nanos virtual time since the start of the sequence
  */
-record WorkerMessage(Type type, long nanos, String text) {
+record WorkerMessage(MessageType type, long nanos, String text) {
 
     private static final Gson JSON = new Gson();
 
-    enum Type {
+    enum MessageType {
         BEGUN,
         ENDED,
         NOTE,
@@ -30,7 +30,7 @@ record WorkerMessage(Type type, long nanos, String text) {
     static WorkerMessage parse(String line) {
         return line.startsWith("{\"") && line.endsWith("}")
                 ? JSON.fromJson(line, WorkerMessage.class)
-                : new WorkerMessage(Type.NOTE, 0, line);
+                : new WorkerMessage(MessageType.NOTE, 0, line);
     }
 
     String line() {

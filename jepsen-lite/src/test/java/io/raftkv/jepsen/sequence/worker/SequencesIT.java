@@ -45,12 +45,16 @@ class SequencesIT {
     })
     void theProductPassesEachKindOfSequence(SequenceKind kind, int seeds) {
         for (long seed = 1; seed <= seeds; seed++) {
-            var result = Runner.run(worker.open(Plan.of(kind.test(seed)), line -> {}));
+            var world = new SequenceWorld(Plan.of(kind.test(seed)), worker, line -> {});
+            var result = Runner.run(world);
 
             assertThat(result.isGood())
                     .as("seed %d: %s", seed, result.findings())
                     .isTrue();
             assertThat(result.history().operations()).hasSizeGreaterThan(5);
+            if (kind.toString().endsWith("bootstrap")) {
+                assertThat(world.logs().get("servers")).contains("new history by");
+            }
         }
     }
 }
