@@ -45,6 +45,12 @@ public final class Campaign {
     /** Some of the injected bugs need about so many simulated runs. */
     private static final int FEW_RUNS = 100;
 
+    /** Real processes wait for the first sequences, because both together would leave no thread of two for the simulation. */
+    private static final Duration FIRST_SEQUENCES = Duration.ofSeconds(100);
+
+    /** They wait less if this much time would not be left. */
+    private static final Duration FOR_REAL_RUNS = Duration.ofMinutes(2);
+
     private record Failure(Worlds worlds, FinishedRun run) {}
 
     private final Options options;
@@ -95,17 +101,20 @@ public final class Campaign {
                 throw impossible;
             }
         };
+        Duration within = requireNonNull(options.within());
+        long spareSeconds = sequences == null ? 0 : within.minus(FOR_REAL_RUNS).toSeconds();
+        var delay = Duration.ofSeconds(Math.clamp(spareSeconds, 0, FIRST_SEQUENCES.toSeconds()));
         realRuns = new RealRuns(
                 trial,
                 draw,
                 options.firstSeed(),
-                requireNonNull(options.within()),
-                this::elapsed,
+                within.minus(delay),
+                () -> elapsed().minus(delay),
                 report.err()::println);
     }
 
     /**
-     * Makes sequences a part of a search in the simulation. The search must have a time.
+     * Makes sequences a part of a search in the simulation. The search must have a time. Call this before adding real processes.
      *
      * @param tests the test of each turn, from 0
      * @param turnsWithoutPause so many follow each other without a pause

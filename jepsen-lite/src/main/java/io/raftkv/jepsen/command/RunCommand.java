@@ -448,6 +448,11 @@ final class RunCommand extends Subcommand {
                         .map(SelfTest::check)
                         .toList());
         Campaign campaign = searchOf(title, flags.seed(), within == null ? USUAL_SEARCH : within, plan);
+        try (var worker = new Worker(List.of())) {
+            if (NARROWING.stream().noneMatch(this::isGiven)) {
+                plan.workloads(workloadsOf(SequenceKind.ROUND));
+                addSequences(campaign, worker);
+            }
         // Add runs with real processes, unless the user has chosen something that may be impossible with them.
         if (!isGiven("--world")
                 && !isGiven("--nemesis")
@@ -455,11 +460,6 @@ final class RunCommand extends Subcommand {
             campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
             plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
         }
-        try (var worker = new Worker(List.of())) {
-            if (NARROWING.stream().noneMatch(this::isGiven)) {
-                plan.workloads(workloadsOf(SequenceKind.ROUND));
-                addSequences(campaign, worker);
-            }
             return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(checks), CORES);
         }
     }
