@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * must not wait for long while the server is {@linkplain StablePeriod stable}, and must end at some time, if only with an error.
  *
  * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the stable period is
- * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again, or its
- * entry may have arrived within a snapshot.
+ * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again in its term, or
+ * its entry may have arrived within a snapshot. For the same reason, an operation from before that period may succeed in a later term.
  */
 final class AnswerWatch {
 
@@ -41,6 +41,9 @@ final class AnswerWatch {
 
         /** When the stable period began in which it has waited too long; negative if there was none. */
         private long stableSince = -1;
+
+        /** The term of that period. */
+        private long stableTerm;
 
         Asked(int process, long invoked, long arrived) {
             this.process = process;
@@ -111,7 +114,9 @@ final class AnswerWatch {
                 && Thrown.causes(failure)
                         .anyMatch(cause -> cause instanceof RaftException.OutcomeUnknown
                                 || cause instanceof UnknownOutcomeException);
-        if (asked.stableSince >= 0 && !mayBeLost && first == null) {
+        boolean mayBeResent = asked.arrived <= asked.stableSince && server.term() > asked.stableTerm
+                && Thrown.causes(failure).noneMatch(RaftException.class::isInstance);
+        if (asked.stableSince >= 0 && !mayBeLost && !mayBeResent && first == null) {
             first = new Neglect(
                     asked,
                     "late",
@@ -132,6 +137,7 @@ final class AnswerWatch {
             Duration timeout = TIMEOUT.plus(server.raft().config().electionTimeout());
             if (!waiting.operations.isEmpty() && waited > timeout.toNanos()) {
                 waiting.operations.getFirst().stableSince = stable.since(server);
+ waiting.operations.getFirst().stableTerm = server.term();
             }
         });
         simulation.schedule(StablePeriod.INTERVAL.toNanos(), this::look);

@@ -106,6 +106,13 @@ class SimulatedWorldTest {
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }
 
+    @Test
+    void overtakenProposalMaySucceedInTheNextTerm() throws IOException {
+        var spec = new TestSpec("store", "transfer-leader+compact", 3, 8, 5, Duration.ofSeconds(8), 5524).conditions(Conditions.DRAWN);
+        assertThat(runWith(spec, "overtaken-proposal.txt").findings())
+                .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
+    }
+
     /** The removal of another server begins only then, and needs the one that stays away. */
     @Test
     void lateChangeOfMembersMayNeedTheServerThatStaysAway() throws IOException {
