@@ -244,7 +244,7 @@ final class RunCommand extends Subcommand {
     private Conclusion runSequences() throws IOException, InterruptedException {
         for (var option : command().getParseResult().matchedOptions()) {
             if (Collections.disjoint(FOR_SEQUENCES, List.of(option.names()))) {
-                throw badUsage(option.longestName() + ": not with --sequence, which draws its own servers and faults");
+                throw badUsage(String.join(", ", option.names()) + ": not with --sequence, which draws its own servers and faults");
             }
         }
         if (sequences.isEmpty()

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.sequence.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.jepsen.os.StaleDirectories;
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.Shell;
 import io.raftkv.jepsen.os.TempDirectory;
@@ -79,8 +80,14 @@ public final class Worker implements AutoCloseable {
 
     /** Builds the library for virtual time. Returns why this machine cannot run sequences; empty if it can. */
     public String prepare() {
-        if (!System.getProperty("os.name", "").equals("Linux") || !Shell.knows("gcc")) {
-            return "sequences need Linux and gcc";
+        if (!System.getProperty("os.name", "").equals("Linux")) {
+            return "sequences need Linux";
+        }
+        if (!Shell.knows("gcc")) {
+            return "sequences need gcc, which is not on the PATH; install it";
+        }
+        if (library.toString().matches(".*[ :].*")) { // LD_PRELOAD has no quoting
+            return "sequences need a temporary directory without a space or colon; name another with -Djava.io.tmpdir";
         }
         try {
             if (!Files.exists(library)) {
@@ -109,6 +116,7 @@ public final class Worker implements AutoCloseable {
 
     /** The world for a test of a {@link SequenceKind}. */
     public World open(Plan plan, Consumer<String> progress) {
+        StaleDirectories.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
         return new SequenceWorld(plan, this, progress);
     }
 
