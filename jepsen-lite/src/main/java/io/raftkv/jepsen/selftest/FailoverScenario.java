@@ -28,6 +28,7 @@ final class FailoverScenario {
 
     private static final int ROUNDS = 6;
     private static final long LEARNER = 4;
+    private static final int MAX_READS_AT_ONCE = 5;
 
     /** After this time, the majority has a leader, and all other servers know that they have none. */
     private static final Duration ELECTION = Duration.ofSeconds(10);
@@ -90,6 +91,7 @@ final class FailoverScenario {
         }
         simulation.runFor(ELECTION);
         cluster.ids().forEach(server -> writeAndRead(server, PROMPT));
+        cluster.ids().forEach(this::readAtOnce);
         expect("a write", LEARNER, PROMPT, clientAt(LEARNER).putAsync(Put.of(watched, "1")));
         simulation.runFor(TIMEOUT);
         clients.forEach(KvClient::close);
@@ -149,6 +151,25 @@ final class FailoverScenario {
                     }
                 });
         expect("a write and a read", server, limit, done);
+    }
+
+    /** Calls that fail together must move their client on only as far as one call does, or it skips servers that work. */
+    private void readAtOnce(long server) {
+        var alone = answeringServer(clientAt(server));
+        KvClient shared = clientAt(server);
+        int reads = random.nextInt(2, MAX_READS_AT_ONCE + 1);
+        for (int i = 0; i < reads; i++) {
+            var done = answeringServer(shared).thenAcceptBoth(alone, (seen, expected) -> {
+                if (!seen.equals(expected)) {
+                    throw new IllegalStateException("one ends at S" + seen + ", and a single read at S" + expected);
+                }
+            });
+            expect(reads + " concurrent reads at the first server that works", server, PROMPT, done);
+        }
+    }
+
+    private static CompletableFuture<Long> answeringServer(KvClient client) {
+        return client.getAsync(Get.of("any")).thenApply(read -> read.header().memberId());
     }
 
     /** The first write may time out, perhaps in its login or while it opens its session. That must not affect a later one. */
