@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.SimulatedDisk;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.server.kv.LargeRequests;
@@ -28,12 +29,9 @@ public final class SimulatedMember {
     private final Simulation simulation = new Simulation(1);
     private final ManualEnvironment environment = new ManualEnvironment();
     private final MvccStore store = new MvccStore(new MemoryStore());
-    private final RaftNode<KvResult> node = new SimulatedCluster<KvResult>(
-                    simulation,
-                    1,
-                    new Trace(0),
-                    (server, disk) -> new KvStateMachine(store, simulation.random("snapshots")))
-            .node(1);
+    private final SimulatedCluster<KvResult> cluster = new SimulatedCluster<>(
+            simulation, 1, new Trace(0), (server, disk) -> new KvStateMachine(store, simulation.random("snapshots")));
+    private final RaftNode<KvResult> node = cluster.node(1);
     private final SpaceQuota quota;
     private final ReplicatedStore replicated;
 
@@ -70,6 +68,10 @@ public final class SimulatedMember {
 
     public RaftNode<KvResult> node() {
         return node;
+    }
+
+    public SimulatedDisk disk() {
+        return cluster.disk(1);
     }
 
     public SpaceQuota quota() {
