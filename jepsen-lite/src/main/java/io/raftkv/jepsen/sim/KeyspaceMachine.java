@@ -136,6 +136,7 @@ final class KeyspaceMachine implements LocalReplicas {
         servers.keyspace(replica.group()).created(replica.server());
         attempt(replica, () -> host().create(replica));
         stores.put(replica, new MemoryStore());
+        servers.outdatedCatalogs().created(id);
     }
 
     @Override
@@ -162,6 +163,7 @@ final class KeyspaceMachine implements LocalReplicas {
             var opened = machine.host(settings, node, data, keyspace::refuseNamesakes, lifecycle);
             running.put(replica, new Running(node, data, opened.requests(), lifecycle));
         });
+        servers.outdatedCatalogs().started(id);
         return Objects.requireNonNull(running.get(replica)).node();
     }
 

@@ -63,6 +63,7 @@ final class KeyspaceServers implements Servers<Attempt> {
     private final ControlSettings settings;
     private final KeyspaceOperator operator;
     private final KeyspaceLosses losses;
+    private final OutdatedCatalogs outdatedCatalogs;
     private final CatalogWatch watch;
     private final SortedMap<Long, KeyspaceMachine> machines = new TreeMap<>();
 
@@ -94,6 +95,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         this.settings = new ControlSettings(
                 "", Duration.ofMillis(random.nextLong(1_500, 10_000)), Duration.ofMillis(random.nextLong(8_000)));
         this.losses = new KeyspaceLosses(this);
+        this.outdatedCatalogs = new OutdatedCatalogs(simulation, this);
         this.watch = new CatalogWatch(losses::isLost);
         cluster().ids().forEach(this::boot);
         cluster().afterEachStart(this::boot);
@@ -193,6 +195,10 @@ final class KeyspaceServers implements Servers<Attempt> {
         return losses;
     }
 
+    OutdatedCatalogs outdatedCatalogs() {
+        return outdatedCatalogs;
+    }
+
     void note(String text) {
         cluster().trace().note(simulation.now(), text);
     }
@@ -284,6 +290,9 @@ final class KeyspaceServers implements Servers<Attempt> {
 
     @Override
     public BooleanSupplier inject(Fault.OfService fault) {
+        if (fault instanceof Fault.AddKeyspace || fault instanceof Fault.MoveReplica || fault instanceof Fault.Drain) {
+            outdatedCatalogs.expectReplicas();
+        }
         return switch (fault) {
             case Fault.AddKeyspace(var name) -> operator.add(name);
             case Fault.RemoveKeyspace(var name) -> operator.remove(name);
@@ -324,6 +333,7 @@ final class KeyspaceServers implements Servers<Attempt> {
     public void heal() {
         first.heal();
         operator.stopInsisting();
+        outdatedCatalogs.heal();
         watch.heal();
     }
 
