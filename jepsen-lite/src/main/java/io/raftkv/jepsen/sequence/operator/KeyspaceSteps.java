@@ -30,6 +30,15 @@ record KeyspaceSteps(Operator operator, SequenceRun run, KvCluster cluster, Repo
         });
     }
 
+    /** Writes until the last byte of the revision has changed its sign, because a backup is sorted by revision. */
+    void advanceRevision(String name) {
+        operator.use(name, client -> {
+            while (operator.model(name).revision <= Byte.MAX_VALUE) {
+                operator.model(name).put(client, Put.of("counter", ""));
+            }
+        });
+    }
+
     /** Removes a keyspace and reuses its name. */
     void remove() {
         String name = operator.anyKeyspace();

@@ -43,6 +43,7 @@ public final class OperatorSequence {
         });
         run.step("add members and keyspaces", () -> {
             keyspaces.fill(DEFAULT);
+            keyspaces.advanceRevision(DEFAULT);
             if (operator.hasAuth) {
                 cluster.enableAuth();
             }
