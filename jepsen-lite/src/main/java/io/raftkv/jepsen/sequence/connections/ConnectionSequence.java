@@ -17,6 +17,7 @@ import io.raftkv.jepsen.sequence.SequenceRun.Step;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.jepsen.sequence.connections.Client.Protocol;
 import io.raftkv.raft.http2.Http2;
+import io.raftkv.server.faults.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -84,6 +85,7 @@ public final class ConnectionSequence {
         steps.keySet().retainAll(List.of("cancelled calls"));
         add("full memory", this::fillMemory);
         run.shuffled(1, steps);
+        run.step("silent peer", this::silencePeer);
     }
 
     private void add(String name, Step step) {
@@ -230,6 +232,25 @@ public final class ConnectionSequence {
         run.network().heal();
         pages.forEach(server -> eventually(() -> server.requireHealth("default", "healthy")));
         pages.getFirst().scrape().requireSum("etcd_server_has_leader", 1);
+    }
+
+    /** The host gets a peer URL that leads through a proxy. When that is silent, forwarded watches must end. */
+    private void silencePeer() {
+        var wire = new Wire();
+        int port = run.network().proxyFor(host, run.network().peerPort(), wire, wire);
+        String url = cluster.peerUrl(host).replaceFirst("\\d+$", "" + port);
+        long member = cluster.client(cluster.config()).status(cluster.endpoint(host)).header().memberId();
+        cluster.kvctl("member", "update", Long.toHexString(member), "--peer-urls=" + url);
+        cluster.awaitService();
+        VirtualTime.sleep(Duration.ofSeconds(2)); // until n1 uses the new URL
+        var forwarded = clients.stream().filter(each -> each.isForwarded).toList();
+        var watches = forwarded.stream().map(client -> client.logIn().watch()).toList();
+        wire.cut();
+        watches.forEach(watch -> watch.expect("UNAVAILABLE"));
+        wire.mend();
+        forwarded.forEach(client -> eventually(() -> client.requireValue(client.call(Rpc.RANGE, client.key))));
+        eventually(() -> pages.getFirst().requireIdle(scrapeBytes));
+        eventually(() -> pages.get(host - 1).requireIdle(scrapeBytes));
     }
 
     private void raiseAlarms() {

@@ -31,6 +31,7 @@ import java.util.function.Function;
 
 /** The faults and the changes of members. Each begins and ends with three voters and a learner that run. */
 record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
+    private static final Duration RECONNECTION = Duration.ofSeconds(2);
 
     Map<String, SequenceRun.Step> all() {
         return Map.of(
@@ -40,6 +41,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
                 "bad links", this::badLinks,
                 "stalled and failed state", this::failedState,
                 "snapshot", this::snapshot,
+                "snapshot during a stalled log", this::stalledLog,
                 "transfer", this::transfer,
                 "replace members", this::replaceMembers);
     }
@@ -134,17 +136,44 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
         Member behind = run.pick(cluster.members());
         cluster.kill(behind);
         new LossySession(cluster).write(2 * LibraryCluster.RETAINED_ENTRIES);
+        long needed = compactBeyond(behind);
+        Member back = cluster.start(behind.id);
+        until(back + " has received no snapshot", () -> back.status().firstLogIndex() > needed);
+        cluster.kill(back);
+        cluster.start(back.id);
+    }
+
+    /** A restarted server must read committed entries from its log, and a snapshot overtakes that read. */
+    private void stalledLog() throws Exception {
+        Member leader = cluster.leader();
+        Member former = cluster.byRole().get(run.random().nextInt(1, 4));
+        cluster.kill(former);
+        run.network().isolate(former.id);
+        Member slow = cluster.start(former.id);
+        Runnable resume = slow.stallLog();
+        run.network().heal();
+        VirtualTime.sleep(RECONNECTION);
+        run.network().isolate(slow.id);
+        for (int i = 0; i < 2 * LibraryCluster.RETAINED_ENTRIES; i++) {
+            var unused = cluster.model.write(leader.toString(), leader.server::propose);
+        }
+        compactBeyond(slow);
+        run.network().reconnect(slow.id);
+        VirtualTime.sleep(RECONNECTION);
+        resume.run();
+    }
+
+    /** Lets the others compact the next entry that a server needs, and returns its index. */
+    private long compactBeyond(Member behind) {
         long needed = behind.status().lastLogIndex() + 1;
-        for (Member member : cluster.members()) {
+        var others = cluster.members().stream().filter(each -> each.id != behind.id).toList();
+        for (Member member : others) {
             until(member + " has not compacted entry " + needed, () -> {
                 succeed("makeDurable at " + member, member.server.node().makeDurable());
                 return member.status().firstLogIndex() > needed;
             });
         }
-        Member back = cluster.start(behind.id);
-        until(back + " has received no snapshot", () -> back.status().firstLogIndex() > needed);
-        cluster.kill(back);
-        cluster.start(back.id);
+        return needed;
     }
 
     private void transfer() {

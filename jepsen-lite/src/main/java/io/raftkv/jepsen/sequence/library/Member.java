@@ -4,6 +4,7 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.await;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.eventually;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
+import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 import static io.raftkv.jepsen.sequence.library.CommandOrder.check;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -57,6 +58,23 @@ final class Member implements RaftListener {
             VirtualTime.sleep(time);
         });
         await("the next command at " + this, begun);
+    }
+
+    /** Blocks the thread that reads and writes the log, as a hanging disk would, until the result is run. */
+    Runnable stallLog() {
+        var begun = new CompletableFuture<Boolean>();
+        var end = new CompletableFuture<Boolean>();
+        Thread caller = Thread.currentThread();
+        until(this + " does not read its log", () -> {
+            var unused = server.node().readLog(1, 1).thenRun(() -> {
+                // If the read is complete already, this runs on the caller's thread.
+                if (!Thread.currentThread().equals(caller) && begun.complete(true)) {
+                    end.join();
+                }
+            });
+            return begun.isDone();
+        });
+        return () -> end.complete(true);
     }
 
     private void work(Leadership leader, CommandOrder model) throws InterruptedException {
