@@ -51,6 +51,7 @@ final class RawClient implements AutoCloseable {
         final Context context = Context.current();
         final List<byte[]> messages = new ArrayList<>();
         final List<String> events = new ArrayList<>();
+        int readySignals;
 
         Served(ServerCall<byte[], byte[]> call) {
             this.call = call;
@@ -62,6 +63,11 @@ final class RawClient implements AutoCloseable {
                 throw new IllegalStateException("planted by a test");
             }
             messages.add(message);
+        }
+
+        @Override
+        public void onReady() {
+            readySignals++;
         }
 
         @Override

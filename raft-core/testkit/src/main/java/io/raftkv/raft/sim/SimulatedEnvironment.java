@@ -38,6 +38,7 @@ final class SimulatedEnvironment implements Environment {
     private final List<SimulatedLoop> loops = new ArrayList<>();
     private final Set<SimulatedLoop> logWriters = new HashSet<>();
     private final Set<SimulatedLoop> journals = new HashSet<>();
+    private final Set<SimulatedLoop> stalled = new HashSet<>();
     private Life life = Life.RUNS;
 
     /** The loop whose body is running; null between runs. */
@@ -111,7 +112,8 @@ final class SimulatedEnvironment implements Environment {
     }
 
     boolean letsRun(SimulatedLoop loop) {
-        return life == Life.RUNS || (life == Life.WAITS_FOR_DISK && !logWriters.contains(loop));
+        return !stalled.contains(loop)
+                && (life == Life.RUNS || (life == Life.WAITS_FOR_DISK && !logWriters.contains(loop)));
     }
 
     /** Runs the body of a loop and then the checks. Returns the time at which the body wants to run again. */
@@ -142,6 +144,13 @@ final class SimulatedEnvironment implements Environment {
         if (life == Life.RUNS) {
             life = Life.WAITS_FOR_DISK;
         }
+    }
+
+    /** Stalls each loop with this probability until the next call, and lets the others continue. */
+    void stallLoops(double probability) {
+        stalled.clear();
+        loops.stream().filter(loop -> random.nextDouble() < probability).forEach(stalled::add);
+        setAlarms();
     }
 
     boolean isPaused() {
