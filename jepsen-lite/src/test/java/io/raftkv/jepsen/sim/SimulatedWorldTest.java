@@ -113,6 +113,13 @@ class SimulatedWorldTest {
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }
 
+    @Test
+    void memberThatHasNotBegunToMigrateMayHaveOtherRecords() throws IOException {
+        var spec = new TestSpec("store", "one-way+power-loss-all", 3, 7, 10, Duration.ofSeconds(19), 7117).conditions(Conditions.DRAWN);
+        assertThat(runWith(spec, "late-migration.txt").findings())
+                .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
+    }
+
     /** The removal of another server begins only then, and needs the one that stays away. */
     @Test
     void lateChangeOfMembersMayNeedTheServerThatStaysAway() throws IOException {
