@@ -20,23 +20,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExceptionConstructorsTest {
     private static final String TEXT = "the given text";
     private static final Map<Class<?>, Object> ARGUMENTS = Map.of(
-            String.class, TEXT,
-            Throwable.class, new IOException("the given cause"),
-            InetSocketAddress.class, InetSocketAddress.createUnresolved("localhost", 1),
-            boolean.class, true,
-            int.class, 1,
-            long.class, 1L);
+            String.class,
+            TEXT,
+            Throwable.class,
+            new IOException("the given cause"),
+            InetSocketAddress.class,
+            InetSocketAddress.createUnresolved("localhost", 1),
+            boolean.class,
+            true,
+            int.class,
+            1,
+            long.class,
+            1L);
 
     static Stream<Constructor<?>> constructors() {
         return new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .withImportOption(location -> location.contains("Exception"))
-                .importPackages("io.raftkv.raft", "io.raftkv.server", "io.raftkv.client")
-                .stream()
-                .<Class<?>>map(type -> type.reflect())
-                .filter(type -> Throwable.class.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers()))
-                .flatMap(type -> Stream.of(type.getDeclaredConstructors()))
-                .filter(each -> ARGUMENTS.keySet().containsAll(List.of(each.getParameterTypes())));
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .withImportOption(location -> location.contains("Exception"))
+                        .importPackages("io.raftkv.raft", "io.raftkv.server", "io.raftkv.client")
+                        .stream()
+                        .<Class<?>>map(type -> type.reflect())
+                        .filter(type ->
+                                Throwable.class.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers()))
+                        .flatMap(type -> Stream.of(type.getDeclaredConstructors()))
+                        .filter(each -> ARGUMENTS.keySet().containsAll(List.of(each.getParameterTypes())));
     }
 
     @ParameterizedTest
@@ -45,7 +52,8 @@ class ExceptionConstructorsTest {
         var types = List.of(constructor.getParameterTypes());
         constructor.setAccessible(true);
 
-        var thrown = (Throwable) constructor.newInstance(types.stream().map(ARGUMENTS::get).toArray());
+        var thrown = (Throwable)
+                constructor.newInstance(types.stream().map(ARGUMENTS::get).toArray());
 
         if (types.contains(String.class)) {
             assertThat(thrown).hasMessageContaining(TEXT);

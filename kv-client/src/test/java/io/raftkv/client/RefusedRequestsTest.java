@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RefusedRequestsTest {
     private static final String WITHOUT_REQUEST = "withSession|endpoints|auth|keyspaces|leases|backups|dryRun|close";
-    private static final String LONG_RUNNING = "watch.*|lease(Async)?|lock|tryLock|campaign|observe|snapshot|getInPages";
+    private static final String LONG_RUNNING =
+            "watch.*|lease(Async)?|lock|tryLock|campaign|observe|snapshot|getInPages";
 
     static Stream<Method> methods() {
         return Stream.of(KvClient.class, Auth.class, Leases.class, Keyspaces.class)
@@ -62,10 +63,25 @@ class RefusedRequestsTest {
         }
         var range = KeyRange.prefix("a");
         return Stream.<Object>of(
-                        client, client.auth(), client.leases(), client.keyspaces(), client.endpoints().getFirst(),
-                        1, 1L, "a", List.of("a"), Duration.ofMinutes(1), Get.of("a"), Put.of("a", "1"), Delete.of("a"),
-                        Txn.when(), range, new Permission(Permission.Type.READ, range), new Credentials("a", "b"),
-                        Member.Role.VOTER, Alarm.Type.NOSPACE)
+                        client,
+                        client.auth(),
+                        client.leases(),
+                        client.keyspaces(),
+                        client.endpoints().getFirst(),
+                        1,
+                        1L,
+                        "a",
+                        List.of("a"),
+                        Duration.ofMinutes(1),
+                        Get.of("a"),
+                        Put.of("a", "1"),
+                        Delete.of("a"),
+                        Txn.when(),
+                        range,
+                        new Permission(Permission.Type.READ, range),
+                        new Credentials("a", "b"),
+                        Member.Role.VOTER,
+                        Alarm.Type.NOSPACE)
                 .filter(type::isInstance)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("this test needs an instance of " + type));

@@ -28,11 +28,15 @@ class ResponseMessagesTest {
     @MethodSource("conversions")
     void eachNumberReachesItsComponentAlsoAtItsBoundaries(Method conversion) throws Exception {
         conversion.setAccessible(true);
-        var empty = (Message) conversion.getParameterTypes()[0].getMethod("getDefaultInstance").invoke(null);
+        var empty = (Message) conversion
+                .getParameterTypes()[0]
+                .getMethod("getDefaultInstance")
+                .invoke(null);
         for (var field : empty.getDescriptorForType().getFields()) {
             if (field.getJavaType() == FieldDescriptor.JavaType.LONG) {
                 for (long value : List.of(0L, 1L, 1L << 31, Long.MAX_VALUE)) {
-                    var result = conversion.invoke(null, empty.toBuilder().setField(field, value).build());
+                    var result = conversion.invoke(
+                            null, empty.toBuilder().setField(field, value).build());
 
                     assertThat(component(result, field.getName()))
                             .as("%s in %s", field.getName(), result)

@@ -70,7 +70,8 @@ public final class StubServer implements AutoCloseable {
                     }
                     var empty = (Message) method.parseResponse(InputStream.nullInputStream());
                     call.sendHeaders(new Metadata());
-                    call.sendMessage(method.parseResponse(filled(empty.toBuilder(), "text").toByteString().newInput()));
+                    call.sendMessage(method.parseResponse(
+                            filled(empty.toBuilder(), "text").toByteString().newInput()));
                     call.close(Status.OK, new Metadata());
                 }
             };

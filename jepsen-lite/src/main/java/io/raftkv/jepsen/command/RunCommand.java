@@ -244,7 +244,8 @@ final class RunCommand extends Subcommand {
     private Conclusion runSequences() throws IOException, InterruptedException {
         for (var option : command().getParseResult().matchedOptions()) {
             if (Collections.disjoint(FOR_SEQUENCES, List.of(option.names()))) {
-                throw badUsage(String.join(", ", option.names()) + ": not with --sequence, which draws its own servers and faults");
+                throw badUsage(String.join(", ", option.names())
+                        + ": not with --sequence, which draws its own servers and faults");
             }
         }
         if (sequences.isEmpty()
@@ -453,13 +454,13 @@ final class RunCommand extends Subcommand {
                 plan.workloads(workloadsOf(SequenceKind.ROUND));
                 addSequences(campaign, worker);
             }
-        // Add runs with real processes, unless the user has chosen something that may be impossible with them.
-        if (!isGiven("--world")
-                && !isGiven("--nemesis")
-                && (workload == null || !Workloads.create(workload).isOnlySimulated())) {
-            campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
-            plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
-        }
+            // Add runs with real processes, unless the user has chosen something that may be impossible with them.
+            if (!isGiven("--world")
+                    && !isGiven("--nemesis")
+                    && (workload == null || !Workloads.create(workload).isOnlySimulated())) {
+                campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
+                plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
+            }
             return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(checks), CORES);
         }
     }

@@ -114,7 +114,8 @@ final class AnswerWatch {
                 && Thrown.causes(failure)
                         .anyMatch(cause -> cause instanceof RaftException.OutcomeUnknown
                                 || cause instanceof UnknownOutcomeException);
-        boolean mayBeResent = asked.arrived <= asked.stableSince && server.term() > asked.stableTerm
+        boolean mayBeResent = asked.arrived <= asked.stableSince
+                && server.term() > asked.stableTerm
                 && Thrown.causes(failure).noneMatch(RaftException.class::isInstance);
         if (asked.stableSince >= 0 && !mayBeLost && !mayBeResent && first == null) {
             first = new Neglect(
@@ -137,7 +138,7 @@ final class AnswerWatch {
             Duration timeout = TIMEOUT.plus(server.raft().config().electionTimeout());
             if (!waiting.operations.isEmpty() && waited > timeout.toNanos()) {
                 waiting.operations.getFirst().stableSince = stable.since(server);
- waiting.operations.getFirst().stableTerm = server.term();
+                waiting.operations.getFirst().stableTerm = server.term();
             }
         });
         simulation.schedule(StablePeriod.INTERVAL.toNanos(), this::look);

@@ -468,7 +468,8 @@ public final class SimulatedServers implements Servers<Attempt> {
                 .filter(id -> storeOf(id).state().appliedIndex()
                         == storeOf(first).state().appliedIndex())
                 // Each member decides for itself when it changes its format.
-                .filter(id -> storeOf(id).state().separatesValues() == storeOf(first).state().separatesValues())
+                .filter(id -> storeOf(id).state().separatesValues()
+                        == storeOf(first).state().separatesValues())
                 .filter(id -> storeOf(id)
                         .compaction()
                         .whenFreed(storeOf(id).state().compactedRevision())

@@ -108,14 +108,16 @@ class SimulatedWorldTest {
 
     @Test
     void overtakenProposalMaySucceedInTheNextTerm() throws IOException {
-        var spec = new TestSpec("store", "transfer-leader+compact", 3, 8, 5, Duration.ofSeconds(8), 5524).conditions(Conditions.DRAWN);
+        var spec = new TestSpec("store", "transfer-leader+compact", 3, 8, 5, Duration.ofSeconds(8), 5524)
+                .conditions(Conditions.DRAWN);
         assertThat(runWith(spec, "overtaken-proposal.txt").findings())
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }
 
     @Test
     void memberThatHasNotBegunToMigrateMayHaveOtherRecords() throws IOException {
-        var spec = new TestSpec("store", "one-way+power-loss-all", 3, 7, 10, Duration.ofSeconds(19), 7117).conditions(Conditions.DRAWN);
+        var spec = new TestSpec("store", "one-way+power-loss-all", 3, 7, 10, Duration.ofSeconds(19), 7117)
+                .conditions(Conditions.DRAWN);
         assertThat(runWith(spec, "late-migration.txt").findings())
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }

@@ -60,11 +60,15 @@ class SingleOptionTest {
             keyspace drain a               | --dry-run             | dry_run: true
             keyspace undrain a             | --dry-run             | dry_run: true
             """)
-    void optionReachesTheRequestWhoseRefusalFailsTheCommand(String command, String option, String field) throws IOException {
+    void optionReachesTheRequestWhoseRefusalFailsTheCommand(String command, String option, String field)
+            throws IOException {
         try (var server = new StubServer(0)) {
-            assertThat(run(server.endpoint(), command + " " + option)).as("%s", printed).isEqualTo(1);
+            assertThat(run(server.endpoint(), command + " " + option))
+                    .as("%s", printed)
+                    .isEqualTo(1);
 
-            assertThat(server.requests().getFirst().toString().lines().map(String::strip)).contains(field);
+            assertThat(server.requests().getFirst().toString().lines().map(String::strip))
+                    .contains(field);
         }
     }
 

@@ -45,7 +45,9 @@ class ReleasedResourcesTest {
         var sorted = Requests.everything().setSortTarget(RangeRequest.SortTarget.VALUE);
         return Stream.of(
                 Named.of("write", ReleasedResourcesTest::write),
-                Named.of("get", store -> store.range(Requests.get("b").setRevision(2).build())),
+                Named.of(
+                        "get",
+                        store -> store.range(Requests.get("b").setRevision(2).build())),
                 Named.of("range", store -> store.range(Requests.everything().build())),
                 Named.of("sorted range", store -> store.range(sorted.build())),
                 Named.of("hash", store -> store.hash(0)),
@@ -71,7 +73,9 @@ class ReleasedResourcesTest {
             } catch (StorageException e) {
                 assertThat(e).hasMessageContaining("injected");
             }
-            assertThat(open.values()).as("open after call %d has failed", failing).isEmpty();
+            assertThat(open.values())
+                    .as("open after call %d has failed", failing)
+                    .isEmpty();
         }
     }
 

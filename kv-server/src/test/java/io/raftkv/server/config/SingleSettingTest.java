@@ -71,7 +71,10 @@ class SingleSettingTest {
         var help = new ByteArrayOutputStream();
         var out = new PrintStream(help, true, StandardCharsets.UTF_8);
         Kvctl.run(new String[] {"--help"}, InputStream.nullInputStream(), out, out);
-        return Pattern.compile("RAFTKV_\\w+").matcher(help.toString(StandardCharsets.UTF_8)).results().map(match -> match.group());
+        return Pattern.compile("RAFTKV_\\w+")
+                .matcher(help.toString(StandardCharsets.UTF_8))
+                .results()
+                .map(match -> match.group());
     }
 
     @ParameterizedTest

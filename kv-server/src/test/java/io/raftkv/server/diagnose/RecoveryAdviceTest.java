@@ -35,7 +35,10 @@ class RecoveryAdviceTest {
             String expected = 2 * intact > voters.size()
                     ? "a majority of the " + voters.size() + " voters"
                     : "the best member to recover from is %s in %s, whose log ends at entry %d;"
-                            .formatted(latest.owner().name(), latest.path(), latest.lastEntry().index());
+                            .formatted(
+                                    latest.owner().name(),
+                                    latest.path(),
+                                    latest.lastEntry().index());
 
             assertThat(finding(Problem.RECOVERY, directories).cause())
                     .as("%s", directories)
@@ -57,14 +60,17 @@ class RecoveryAdviceTest {
     /** Several directories with logs of different lengths. Terms, voters and revisions are unrelated to the length. */
     private List<Intact> generate(int members) {
         var directories = new ArrayList<Intact>();
-        for (long index : random.longs(10, 30).distinct().limit(random.nextInt(2, 6)).toArray()) {
+        for (long index :
+                random.longs(10, 30).distinct().limit(random.nextInt(2, 6)).toArray()) {
             long id = 1 + random.nextInt(members);
             directories.add(new Intact(
                     Path.of("d" + directories.size()),
                     new ClusterIdentity(7, id, "n" + id, ClusterIdentity.Origin.FOUNDER, "", List.of()),
                     Map.of(),
                     new LogPosition(index, random.nextInt(1, 4)),
-                    Configuration.of(LongStream.rangeClosed(1, 1 + random.nextInt(MEMBERS)).boxed().toList()),
+                    Configuration.of(LongStream.rangeClosed(1, 1 + random.nextInt(MEMBERS))
+                            .boxed()
+                            .toList()),
                     random.nextLong(index),
                     random.nextLong(index),
                     List.of()));

@@ -24,7 +24,8 @@ class ResponsesTest {
         var append = new AppendEntries(1, 2, 5, POSITION, List.of(), 7, 8);
         var hint = new LogPosition(10, 3);
         assertThat(append.accepted(9)).isEqualTo(new AppendEntriesResponse.Accepted(2, 1, 5, 8, 9));
-        assertThat(append.rejected(hint)).isEqualTo(new AppendEntriesResponse.Rejected(2, 1, 5, 8, POSITION.index(), hint));
+        assertThat(append.rejected(hint))
+                .isEqualTo(new AppendEntriesResponse.Rejected(2, 1, 5, 8, POSITION.index(), hint));
         var install = new InstallSnapshot(1, 2, 5, SnapshotMetadata.NONE);
         assertThat(install.accepted(9)).isEqualTo(new AppendEntriesResponse.Accepted(2, 1, 5, 0, 9));
     }

@@ -68,13 +68,39 @@ class WithMethodsTest {
         var brief = Duration.ofMillis(10 + n);
         var longer = Duration.ofMillis(500 + n);
         var storage = new StorageOptions(1000 + n, 10, 20);
-        var raft = new RaftConfig(3, Configuration.of(3L, 4L), longer, brief, new RaftConfig.Windows(n, 3, 4, 5, 6), 10 + n, 20 + n,
-                new ReadPolicy.Lease(n / 100.0), n == 1 ? RaftConfig.Elections.WITHOUT_PRE_VOTE : RaftConfig.Elections.WITH_PRE_VOTE);
-        var node = new RaftNodeConfig(5, raft, storage, 10 + n, 20 + n, Duration.ofSeconds(n), new RaftNodeConfig.PersistEvery(n, 3),
-                new RaftNodeConfig.Snapshots(n, 3, 4, brief, 5), Map.of(4L, "S" + n));
+        var raft = new RaftConfig(
+                3,
+                Configuration.of(3L, 4L),
+                longer,
+                brief,
+                new RaftConfig.Windows(n, 3, 4, 5, 6),
+                10 + n,
+                20 + n,
+                new ReadPolicy.Lease(n / 100.0),
+                n == 1 ? RaftConfig.Elections.WITHOUT_PRE_VOTE : RaftConfig.Elections.WITH_PRE_VOTE);
+        var node = new RaftNodeConfig(
+                5,
+                raft,
+                storage,
+                10 + n,
+                20 + n,
+                Duration.ofSeconds(n),
+                new RaftNodeConfig.PersistEvery(n, 3),
+                new RaftNodeConfig.Snapshots(n, 3, 4, brief, 5),
+                Map.of(4L, "S" + n));
         var addresses = List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), n));
         var file = Path.of(n + ".pem");
-        var transport = new GrpcTransportConfig(5, 6, 3, addresses, Map.of(4L, addresses), 10 + n, 20 + n, 30 + n, brief, longer,
+        var transport = new GrpcTransportConfig(
+                5,
+                6,
+                3,
+                addresses,
+                Map.of(4L, addresses),
+                10 + n,
+                20 + n,
+                30 + n,
+                brief,
+                longer,
                 new PeerSecurity.Tls(file, file, file, PeerSecurity.ClientAuth.REQUIRED),
                 List.of(() -> ServerServiceDefinition.builder("service" + n).build()));
         return List.of(raft, node, transport, new HostConfig(5, 3, longer, storage));

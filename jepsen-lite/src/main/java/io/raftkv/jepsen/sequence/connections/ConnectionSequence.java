@@ -239,7 +239,10 @@ public final class ConnectionSequence {
         var wire = new Wire();
         int port = run.network().proxyFor(host, run.network().peerPort(), wire, wire);
         String url = cluster.peerUrl(host).replaceFirst("\\d+$", "" + port);
-        long member = cluster.client(cluster.config()).status(cluster.endpoint(host)).header().memberId();
+        long member = cluster.client(cluster.config())
+                .status(cluster.endpoint(host))
+                .header()
+                .memberId();
         cluster.kvctl("member", "update", Long.toHexString(member), "--peer-urls=" + url);
         cluster.awaitService();
         VirtualTime.sleep(Duration.ofSeconds(2)); // until n1 uses the new URL

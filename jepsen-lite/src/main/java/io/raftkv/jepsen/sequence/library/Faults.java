@@ -166,7 +166,8 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
     /** Lets the others compact the next entry that a server needs, and returns its index. */
     private long compactBeyond(Member behind) {
         long needed = behind.status().lastLogIndex() + 1;
-        var others = cluster.members().stream().filter(each -> each.id != behind.id).toList();
+        var others =
+                cluster.members().stream().filter(each -> each.id != behind.id).toList();
         for (Member member : others) {
             until(member + " has not compacted entry " + needed, () -> {
                 succeed("makeDurable at " + member, member.server.node().makeDurable());

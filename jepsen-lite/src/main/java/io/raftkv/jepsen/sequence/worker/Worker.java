@@ -2,9 +2,9 @@ package io.raftkv.jepsen.sequence.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.jepsen.os.StaleDirectories;
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.Shell;
+import io.raftkv.jepsen.os.StaleDirectories;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.HarnessException;
