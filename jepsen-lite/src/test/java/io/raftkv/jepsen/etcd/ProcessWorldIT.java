@@ -47,7 +47,7 @@ class ProcessWorldIT {
     }
 
     @Test
-    void storeEndsWithTheDrillsOfAnOperatorAndOfTheClientLibrary() {
+    void storeEndsWithTheScenarioOfAnOperator() {
         var spec = TestSpec.of("store", "none", 1).time(Duration.ofSeconds(3));
 
         var result = ProcessWorld.run(spec, Schedule.NONE, ProcessOptions.USUAL, System.out::println);

@@ -52,6 +52,7 @@ final class Programs {
                 "diagnose.DiagnoseFiles")) {
             addSubcommand("kvutl", create("server." + name + "Command", System.out));
         }
+        addSubcommand("kvutl", create("server.kubernetes.StatefulSetCommand"));
         add("cluster", create("server.localcluster.ClusterCommand"));
         add("jepsen-lite", create("jepsen.command.JepsenLite"));
         for (String name : List.of("List", "Run", "Init", "Explore", "Replay", "Shrink", "Check", "Lesson")) {
