@@ -471,7 +471,7 @@ final class RunCommand extends Subcommand {
             campaign.announce("this search tests less, because " + obstacle);
             return;
         }
-        // Two rounds try each kind with and without TLS. A single thread must also simulate meanwhile.
+        // Most kinds need two seeds for their variants. A single thread must also simulate meanwhile.
         int turnsWithoutPause = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
         campaign.interleave(
                 turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn),

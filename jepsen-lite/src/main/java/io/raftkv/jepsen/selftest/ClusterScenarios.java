@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Stages situations that random faults and requests rarely produce, on key-value servers that have recovered. Only a
@@ -60,6 +61,9 @@ final class ClusterScenarios {
 
     /** Each of the last scenarios has a few runs of so many. */
     private static final int RUNS_PER_LAST_SCENARIO = 12;
+
+    /** The first ones may time out in an election. */
+    private static final int READS_AFTER_CRASH = 5;
 
     /** Refusals that say something about the data, and are therefore answers. */
     private static final Set<String> TELLING_REFUSALS = Set.of(Accounts.NOT_ENABLED, ElectionChecker.NO_LEADER);
@@ -135,8 +139,15 @@ final class ClusterScenarios {
     }
 
     private Optional<String> lostWrite(long server, long revision) {
-        return tested.answerTo(server, store -> store.range(Etcd.get(KEY)))
-                .map(read -> read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision())
+        var answer = Stream.generate(() -> tested.answerTo(server, store -> store.range(Etcd.get(KEY))))
+                .limit(READS_AFTER_CRASH)
+                .flatMap(Optional::stream)
+                .findFirst();
+        if (answer.isEmpty()) {
+            return Optional.of("after a power loss of all servers, S" + server
+                    + " should serve again, but answered none of " + READS_AFTER_CRASH + " reads");
+        }
+        return answer.map(read -> read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision())
                 .filter(found -> found != revision)
                 .map(found -> "after a power loss of all servers, S" + server + " has the key " + KEY
                         + " from revision " + found + ", but its write was acknowledged with revision " + revision);

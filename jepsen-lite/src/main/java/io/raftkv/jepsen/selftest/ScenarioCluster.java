@@ -41,7 +41,7 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     static final String USER = "root";
-    static final String PASSWORD = "drill";
+    static final String PASSWORD = "secret";
 
     private static final int WRITES_AT_ONCE = 10;
 

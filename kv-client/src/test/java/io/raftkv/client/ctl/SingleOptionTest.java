@@ -73,7 +73,7 @@ class SingleOptionTest {
     }
 
     @ParameterizedTest
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the stand-in for kvutl is a shell script")
     @CsvSource(delimiter = '|', textBlock = """
             diagnose --log=a                      | diagnose --output=text --log=a
             diagnose --data-dir=a                 | diagnose --output=text --data-dir=a
