@@ -56,6 +56,8 @@
           <compilerArgs combine.children="append">
             <!-- Byte Buddy's agent uses annotations that it does not ship. -->
             <arg>-Xlint:-classfile</arg>
+            <!-- Maven puts target/classes on the class path, and a module with only tests has none. -->
+            <arg>-Xlint:-path</arg>
           </compilerArgs>
         </configuration>
         <executions>
