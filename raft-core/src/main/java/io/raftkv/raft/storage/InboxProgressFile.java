@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,20 +70,36 @@ record InboxProgressFile(SnapshotManifest manifest, long durableBytes, Stage sta
             return null;
         }
         // A process that was killed may not have fsynced the file's name. The server now relies on this file, so it
-        // must
-        // survive a power loss.
+        // must survive a power loss.
         disk.forceDirectory(directory);
         var content = file.read();
-        if (content == null) {
+        var progress = content == null ? null : parse(content);
+        if (progress == null) {
             LOG.warn(
                     "discarding a partly received snapshot because its manifest is damaged; it will be sent again where=\"{}\"",
                     file.where());
+        }
+        return progress;
+    }
+
+    /** Returns {@code null} for values that {@link #write} never stores. */
+    private static @Nullable InboxProgressFile parse(ByteBuffer content) {
+        try {
+            long code = content.getLong();
+            long durableBytes = content.getLong();
+            var manifest = new SnapshotManifest(content.getLong(), content.getLong(), files(content));
+            long totalBytes =
+                    manifest.files().stream().mapToLong(SnapshotFile::bytes).reduce(0, Math::addExact);
+            if (code == Stage.COMPLETE.code && durableBytes == totalBytes) {
+                return new InboxProgressFile(manifest, durableBytes, Stage.COMPLETE);
+            }
+            if (code == Stage.RECEIVING.code && durableBytes >= 0 && durableBytes <= totalBytes) {
+                return new InboxProgressFile(manifest, durableBytes, Stage.RECEIVING);
+            }
+            return null;
+        } catch (BufferUnderflowException | IllegalArgumentException | ArithmeticException impossible) {
             return null;
         }
-        var stage = content.getLong() == Stage.COMPLETE.code ? Stage.COMPLETE : Stage.RECEIVING;
-        long durableBytes = content.getLong();
-        return new InboxProgressFile(
-                new SnapshotManifest(content.getLong(), content.getLong(), files(content)), durableBytes, stage);
     }
 
     /** Deletes the file in {@code directory}; durable on return. */
@@ -92,17 +109,21 @@ record InboxProgressFile(SnapshotManifest manifest, long durableBytes, Stage sta
 
     private static List<SnapshotFile> files(ByteBuffer content) {
         int count = content.getInt();
-        var files = new ArrayList<SnapshotFile>(count);
+        var files = new ArrayList<SnapshotFile>();
         for (int i = 0; i < count; i++) {
             long bytes = content.getLong();
-            var name = new byte[content.getInt()];
+            int length = content.getInt();
+            if (length < 0 || length > content.remaining()) {
+                throw new BufferUnderflowException();
+            }
+            var name = new byte[length];
             content.get(name);
             files.add(new SnapshotFile(new String(name, US_ASCII), bytes));
         }
         return files;
     }
 
-    private static CheckedFile file(Disk disk, String directory) {
+    static CheckedFile file(Disk disk, String directory) {
         return new CheckedFile(disk, directory, NAME, FORMAT);
     }
 }
