@@ -8,7 +8,9 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects.Write;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.sim.FuzzTarget;
+import io.raftkv.raft.sim.SimulatedDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A journal has arbitrary content, mostly with correct checksums, and is copied to the log of a replica. */
+/** A journal and the epoch file of a replica have arbitrary content, mostly with correct checksums. The replica's log is recovered from them. */
 class DamagedJournalTest implements FuzzTarget {
 
     private static final Replica REPLICA = new Replica(2, IDENTITY.serverId());
@@ -51,7 +53,23 @@ class DamagedJournalTest implements FuzzTarget {
             journal.append(List.of(batch(List.of(StoredServer.configurationEntry(4, 2, Configuration.of(1L))))));
             journal.append(List.of(batch(List.of(LogEntry.noOp(5, 3)))));
         }
+        copyEpoch(newReplica(), disk);
         return List.of(DiskInput.of(disk));
+    }
+
+    private static SimulatedDisk newReplica() throws IOException {
+        var disk = DiskInput.emptyDisk();
+        JournaledLog.create(disk, IDENTITY.clusterId(), REPLICA);
+        return disk;
+    }
+
+    /** An input is one directory, so it has this file next to the journal. */
+    private static void copyEpoch(Disk from, Disk to) throws IOException {
+        if (JournaledLog.exists(from)) {
+            try (var in = DiskFiles.read(from, "epoch")) {
+                NewFile.write(to, "", "epoch", ByteBuffer.wrap(in.readAllBytes()));
+            }
+        }
     }
 
     private static Journal.Batch batch(List<LogEntry> entries) {
@@ -61,8 +79,8 @@ class DamagedJournalTest implements FuzzTarget {
     @Override
     public boolean accepts(byte[] input, Path directory) throws IOException {
         var host = DiskInput.toDisk(input);
-        var disk = DiskInput.emptyDisk();
-        JournaledLog.create(disk, IDENTITY.clusterId(), REPLICA);
+        var disk = newReplica();
+        copyEpoch(host, disk);
         var storage = StoredServer.open(disk);
         storage.write(List.of(new Write.TermAndVote(3, 0)));
         try {
