@@ -26,16 +26,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the stable period is
  * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again in its term, or
- * its entry may have arrived within a snapshot. For the same reason, an operation from before that period may succeed in a later term.
+ * its entry may have arrived within a snapshot. For the same reason, such a write may succeed in a later term. A read can be
+ * repeated at once, so it has no such excuse.
  */
 final class AnswerWatch {
 
     /** Longer than any workload waits on purpose. A lost read is only repeated after an election timeout, which is added. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /** The operations that consist of reads alone, by their names in the history. */
+    private static final Set<String> READS = Set.of("read", "Range");
+
     /** An operation inside a server. Its process and the time of its invocation identify it in the history. */
     private static final class Asked {
         private final int process;
+        private final String function;
         private final long invoked;
         private final long arrived;
 
@@ -45,8 +50,9 @@ final class AnswerWatch {
         /** The term of that period. */
         private long stableTerm;
 
-        Asked(int process, long invoked, long arrived) {
+        Asked(int process, String function, long invoked, long arrived) {
             this.process = process;
+            this.function = function;
             this.invoked = invoked;
             this.arrived = arrived;
         }
@@ -88,9 +94,9 @@ final class AnswerWatch {
      *
      * @param invoked the time of its invocation in the history
      */
-    void follow(RaftNode<?> server, int process, long invoked, CompletableFuture<?> answer) {
+    void follow(RaftNode<?> server, int process, String function, long invoked, CompletableFuture<?> answer) {
         Waiting waiting = servers.computeIfAbsent(server, unseen -> new Waiting());
-        var asked = new Asked(process, invoked, simulation.now());
+        var asked = new Asked(process, function, invoked, simulation.now());
         if (waiting.operations.isEmpty()) {
             waiting.oldestSince = simulation.now();
         }
@@ -115,6 +121,7 @@ final class AnswerWatch {
                         .anyMatch(cause -> cause instanceof RaftException.OutcomeUnknown
                                 || cause instanceof UnknownOutcomeException);
         boolean mayBeResent = asked.arrived <= asked.stableSince
+                && !READS.contains(asked.function)
                 && server.term() > asked.stableTerm
                 && Thrown.causes(failure).noneMatch(RaftException.class::isInstance);
         if (asked.stableSince >= 0 && !mayBeLost && !mayBeResent && first == null) {
