@@ -121,7 +121,7 @@ final class ClusterScenarios {
     }
 
     /** The servers have worked since their recovery. Whatever that has left on their disks must survive a power loss of all. */
-    private Optional<String> secondCrash() {
+    Optional<String> secondCrash() {
         if (cluster.ids().stream().anyMatch(cluster::isDiskToBlame)) {
             return Optional.empty();
         }

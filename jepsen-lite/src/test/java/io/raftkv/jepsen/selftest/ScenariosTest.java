@@ -9,6 +9,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
+import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.v3electionpb.LeaderRequest;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedRun;
@@ -52,6 +53,30 @@ class ScenariosTest {
         assertThat(new CatchUpScenario(deaf).run().orElseThrow()).startsWith("an observer still waits");
     }
 
+    @Test
+    void writeThatIsMissingAfterTheSecondCrashIsFound() {
+        assertThat(new ClusterScenarios(ground(1, request -> request)).secondCrash())
+                .isEmpty();
+
+        var forgetful = ground(
+                1,
+                request -> request instanceof PutRequest put
+                        ? put.toBuilder().setKey(Etcd.bytes("another")).build()
+                        : request);
+        assertThat(new ClusterScenarios(forgetful).secondCrash().orElseThrow())
+                .contains("but its write was acknowledged");
+    }
+
+    @Test
+    void serverThatDoesNotAnswerAfterTheSecondCrashIsFound() {
+        var tested = ground(1, request -> request);
+        long silent = tested.followers().getFirst();
+        tested.isolate(silent);
+
+        assertThat(new ClusterScenarios(tested).secondCrash().orElseThrow())
+                .contains("S" + silent + " should serve again");
+    }
+
     /** A scenario ends early if a change is lost with the leader. */
     private static Stream<String> memberScenarios(UnaryOperator<Object> misunderstanding) {
         return LongStream.rangeClosed(1, 8)
@@ -63,7 +88,7 @@ class ScenariosTest {
                 .flatMap(wrong -> wrong.stream());
     }
 
-    /** Three servers that take each gRPC request for another. */
+    /** Three servers that take each request for another. */
     private static ScenarioCluster ground(long seed, UnaryOperator<Object> misunderstanding) {
         var build = new Build() {
             @Override
@@ -73,7 +98,13 @@ class ScenariosTest {
                         new Class<?>[] {Store.class},
                         (proxy, method, arguments) -> method.getName().equals("rpc")
                                 ? usual.rpc().map(rpc -> rpc.through(new Changing(misunderstanding)))
-                                : method.invoke(usual, arguments));
+                                : method.invoke(
+                                        usual,
+                                        arguments == null
+                                                ? null
+                                                : Stream.of(arguments)
+                                                        .map(misunderstanding)
+                                                        .toArray()));
             }
         };
         var simulation = new Simulation(seed);
