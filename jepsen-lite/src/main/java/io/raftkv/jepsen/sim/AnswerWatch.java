@@ -4,6 +4,8 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.sim.invariant.StablePeriod;
+import io.raftkv.jepsen.workload.Command;
+import io.raftkv.jepsen.workload.Invocation;
 import io.raftkv.jepsen.workload.UnknownOutcomeException;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
@@ -27,20 +29,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the stable period is
  * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again in its term, or
  * its entry may have arrived within a snapshot. For the same reason, such a write may succeed in a later term. A read can be
- * repeated at once, so it has no such excuse.
+ * repeated in the same term, so it has neither excuse.
  */
 final class AnswerWatch {
 
     /** Longer than any workload waits on purpose. A lost read is only repeated after an election timeout, which is added. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** The operations that consist of reads alone, by their names in the history. */
-    private static final Set<String> READS = Set.of("read", "Range");
+    /** The reads of keys in our own workloads. Their other operations count as writes. */
+    private static final Set<String> READS = Set.of("read", "Range", "RangeStream");
 
     /** An operation inside a server. Its process and the time of its invocation identify it in the history. */
     private static final class Asked {
         private final int process;
-        private final String function;
+        private final boolean isRead;
         private final long invoked;
         private final long arrived;
 
@@ -50,9 +52,9 @@ final class AnswerWatch {
         /** The term of that period. */
         private long stableTerm;
 
-        Asked(int process, String function, long invoked, long arrived) {
+        Asked(int process, boolean isRead, long invoked, long arrived) {
             this.process = process;
-            this.function = function;
+            this.isRead = isRead;
             this.invoked = invoked;
             this.arrived = arrived;
         }
@@ -94,9 +96,9 @@ final class AnswerWatch {
      *
      * @param invoked the time of its invocation in the history
      */
-    void follow(RaftNode<?> server, int process, String function, long invoked, CompletableFuture<?> answer) {
+    void follow(RaftNode<?> server, int process, Invocation operation, long invoked, CompletableFuture<?> answer) {
         Waiting waiting = servers.computeIfAbsent(server, unseen -> new Waiting());
-        var asked = new Asked(process, function, invoked, simulation.now());
+        var asked = new Asked(process, isRead(operation), invoked, simulation.now());
         if (waiting.operations.isEmpty()) {
             waiting.oldestSince = simulation.now();
         }
@@ -110,18 +112,22 @@ final class AnswerWatch {
         });
     }
 
+    private static boolean isRead(Invocation operation) {
+        return operation instanceof Command<?> command ? command.isQuery() : READS.contains(operation.function());
+    }
+
     private void ended(RaftNode<?> server, Asked asked, @Nullable Throwable failure) {
         if (failure instanceof RuntimeException thrown && Thrown.isBugOfServer(thrown)) {
             simulation.schedule(0, () -> {
                 throw thrown; // ends the run like any other exception of a server
             });
         }
-        boolean mayBeLost = asked.arrived <= asked.stableSince
+        boolean isEarlierWrite = !asked.isRead && asked.arrived <= asked.stableSince;
+        boolean mayBeLost = isEarlierWrite
                 && Thrown.causes(failure)
                         .anyMatch(cause -> cause instanceof RaftException.OutcomeUnknown
                                 || cause instanceof UnknownOutcomeException);
-        boolean mayBeResent = asked.arrived <= asked.stableSince
-                && !READS.contains(asked.function)
+        boolean mayBeResent = isEarlierWrite
                 && server.term() > asked.stableTerm
                 && Thrown.causes(failure).noneMatch(RaftException.class::isInstance);
         if (asked.stableSince >= 0 && !mayBeLost && !mayBeResent && first == null) {

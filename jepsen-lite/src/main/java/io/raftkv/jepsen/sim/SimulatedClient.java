@@ -138,7 +138,7 @@ final class SimulatedClient<A extends Invocation> {
             CompletableFuture<Answer> answer;
             if (node != null && node.equals(nodeOf(server))) {
                 answer = servers.ask(server, operation);
-                answers.follow(node, asker, operation.function(), invoked, answer);
+                answers.follow(node, asker, operation, invoked, answer);
             } else {
                 answer = CompletableFuture.failedFuture(new NotDoneException("S" + server + " is not running"));
             }
