@@ -2,27 +2,26 @@ package io.raftkv.server.api.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Codec;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.internal.MessageDeframer;
-import io.grpc.internal.ReadableBuffers;
-import io.grpc.internal.StatsTraceContext;
-import io.grpc.internal.StreamListener;
-import io.grpc.internal.TransportTracer;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.EmptyHttp2Headers;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameAdapter;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
-import io.raftkv.client.proto.etcdserverpb.WatchRequest;
-import io.raftkv.client.proto.etcdserverpb.WatchResponse;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
+import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
+import io.raftkv.raft.http2.ConnectionSettings;
+import io.raftkv.raft.http2.GrpcServer;
+import io.raftkv.raft.http2.ServerStreams;
 import io.raftkv.raft.sim.FuzzTarget;
 import io.raftkv.server.budget.MemoryBudget;
 import java.nio.file.Path;
@@ -35,14 +34,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each part of an input is a DATA frame of one stream. {@link RequestFrames} must find the messages where gRPC's own parser finds them,
- * or the call would wait forever for a request that has arrived.
+ * Each part of an input is a DATA frame of one stream. A service must get the same events with and without {@link RequestFrames}.
+ * If that class missed a message, the call would wait forever for a request that has arrived.
  */
 class DamagedMessagesTest implements FuzzTarget {
 
-    private static final int STREAM = 3;
-    private static final int MAX_MESSAGE_BYTES = 100;
-    private static final String END = "end";
+    private static final int STREAM = 1;
+    private static final ConnectionSettings SETTINGS =
+            new ConnectionSettings(100, 1 << 16, 1, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+    private static final String HALF_CLOSE = "half-close";
+
+    private static final ServerStreamTracer.Factory NO_TRACERS = new ServerStreamTracer.Factory() {
+        @Override
+        public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+            return new ServerStreamTracer() {};
+        }
+    };
 
     @Test
     void budgetHoldsNoMessageBackAndGetsAllMemoryBack(@TempDir Path directory) throws Exception {
@@ -51,128 +58,101 @@ class DamagedMessagesTest implements FuzzTarget {
 
     @Override
     public List<byte[]> seeds(Path directory) {
-        return List.of(FuzzTarget.join(Stream.of("0000", "00000301", "", "0203" + "0000000000" + "00", "0000000109")
-                .map(HexFormat.of()::parseHex)
-                .toList()));
+        var frames = Stream.of("", "", "0000", "00000208", "01" + "0000000000" + "00", "000000020809");
+        return List.of(FuzzTarget.join(frames.map(HexFormat.of()::parseHex).toList()));
     }
 
     @Override
     public boolean accepts(byte[] input, Path directory) throws Http2Exception {
         var data = FuzzTarget.split(input, 64);
-        var plain = new Transport();
-        plain.request(Integer.MAX_VALUE);
-        var gated = new Transport();
-        var budget = MemoryBudget.unlimited();
-        var frames = new RequestFrames(
-                gated.starter(),
-                budget.open("client", Duration.ZERO, () -> {}),
-                ImmediateEventExecutor.INSTANCE,
-                MAX_MESSAGE_BYTES);
+        var plain = new Connection(/* isCharged= */ false);
+        var charged = new Connection(/* isCharged= */ true);
+        assertThat(charged.budget.usedBytes()).isPositive();
 
-        frames.onHeadersRead(null, STREAM, EmptyHttp2Headers.INSTANCE, 0, false);
         for (int i = 0; i < data.size(); i++) {
-            boolean isLast = i == data.size() - 1;
-            frames.onDataRead(null, STREAM, Unpooled.wrappedBuffer(data.get(i)), 0, isLast);
-            gated.receive(data.get(i), isLast);
-            plain.receive(data.get(i), isLast);
-            assertThat(gated.events).as("after frame %d", i).isEqualTo(plain.events);
+            int flags = i == data.size() - 1 ? Http2Flags.END_STREAM : 0;
+            plain.send(Http2FrameTypes.DATA, flags, STREAM, Unpooled.wrappedBuffer(data.get(i)));
+            charged.send(Http2FrameTypes.DATA, flags, STREAM, Unpooled.wrappedBuffer(data.get(i)));
+            assertThat(charged.events).as("after frame %d", i).isEqualTo(plain.events);
         }
-        assertThat(budget.usedBytes()).isPositive();
-        gated.listener.onCancel();
-        assertThat(budget.usedBytes()).isZero();
-        return plain.events.contains(END);
+        plain.channel.finishAndReleaseAll();
+        charged.channel.finishAndReleaseAll();
+        assertThat(charged.budget.usedBytes()).isZero();
+        return plain.events.contains(HALF_CLOSE);
     }
 
-    /** A stream with gRPC's parser, which reads only as many messages as were requested. */
-    private static final class Transport extends ServerCall<WatchRequest, WatchResponse>
-            implements MessageDeframer.Listener {
-        private final List<String> events = new ArrayList<>();
-        private final MessageDeframer deframer = new MessageDeframer(
-                this, Codec.Identity.NONE, MAX_MESSAGE_BYTES, StatsTraceContext.NOOP, new TransportTracer());
-        private ServerCall.Listener<WatchRequest> listener;
-        private boolean hasFailed;
+    /** A connection without a socket. It has one call, whose service wants all requests. */
+    private static final class Connection extends ServerCall.Listener<LeaseKeepAliveRequest> {
+        private final List<Object> events = new ArrayList<>();
+        private final MemoryBudget budget = MemoryBudget.unlimited();
+        private final EmbeddedChannel channel = new EmbeddedChannel();
 
-        /** Starts a service that wants all requests when the headers arrive. */
-        Http2FrameAdapter starter() {
-            return new Http2FrameAdapter() {
-                @Override
-                public void onHeadersRead(
-                        ChannelHandlerContext context,
-                        int stream,
-                        Http2Headers headers,
-                        int dependency,
-                        short weight,
-                        boolean isExclusive,
-                        int padding,
-                        boolean isLast) {
-                    listener = RequestFrames.INTERCEPTOR.interceptCall(Transport.this, new Metadata(), (call, none) -> {
+        Connection(boolean isCharged) throws Http2Exception {
+            channel.freezeTime();
+            serve(isCharged);
+            var headers = new DefaultHttp2Headers()
+                    .method("POST")
+                    .scheme("http")
+                    .path("/" + LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName())
+                    .add("content-type", "application/grpc");
+            var block = Unpooled.buffer();
+            try (var encoder = new DefaultHttp2HeadersEncoder()) {
+                encoder.encodeHeaders(STREAM, headers, block);
+            }
+            channel.writeInbound(Http2CodecUtil.connectionPrefaceBuf());
+            send(Http2FrameTypes.SETTINGS, 0, 0, Unpooled.EMPTY_BUFFER);
+            send(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, STREAM, block);
+        }
+
+        private void serve(boolean isCharged) {
+            var service = ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
+                    .addMethod(LeaseGrpc.getLeaseKeepAliveMethod(), (call, headers) -> {
                         call.request(Integer.MAX_VALUE);
-                        return new ServerCall.Listener<>() {};
-                    });
+                        return this;
+                    })
+                    .build();
+            var services =
+                    List.of(isCharged ? ServerInterceptors.intercept(service, RequestFrames.INTERCEPTOR) : service);
+            var sockets = new ServerBootstrap();
+            var unused = new GrpcServer(sockets, SETTINGS, services, null, NO_TRACERS, (accepted, http2) -> {
+                if (isCharged) {
+                    var account = budget.open("client", Duration.ZERO, () -> {});
+                    ((ServerStreams) http2)
+                            .observe(grpc ->
+                                    new RequestFrames(grpc, account, accepted.eventLoop(), SETTINGS.maxMessageBytes()));
                 }
-            };
+                accepted.pipeline().addLast(http2);
+            });
+            channel.pipeline().addLast(sockets.config().childHandler());
         }
 
-        void receive(byte[] data, boolean isLast) {
-            parse(() -> deframer.deframe(ReadableBuffers.wrap(data)));
-            if (isLast) {
-                parse(deframer::closeWhenComplete);
+        void send(byte type, int flags, int stream, ByteBuf payload) {
+            if (channel.isOpen()) {
+                var frame = Unpooled.buffer();
+                Http2CodecUtil.writeFrameHeader(
+                        frame, payload.readableBytes(), type, new Http2Flags((short) flags), stream);
+                channel.writeInbound(frame.writeBytes(payload));
             }
         }
 
         @Override
-        public void request(int messages) {
-            parse(() -> deframer.request(messages));
-        }
-
-        private void parse(Runnable step) {
-            try {
-                if (!hasFailed) {
-                    step.run();
-                }
-            } catch (StatusRuntimeException refused) {
-                deframeFailed(refused);
-            }
+        public void onMessage(LeaseKeepAliveRequest request) {
+            events.add(request);
         }
 
         @Override
-        public void messagesAvailable(StreamListener.MessageProducer producer) {
-            events.add("message");
+        public void onHalfClose() {
+            events.add(HALF_CLOSE);
         }
 
         @Override
-        public void deframerClosed(boolean hasPartialMessage) {
-            events.add(hasPartialMessage ? "cut off" : END);
+        public void onCancel() {
+            events.add("cancel");
         }
 
         @Override
-        public void deframeFailed(Throwable cause) {
-            hasFailed = true;
-            events.add(cause.getMessage());
-        }
-
-        @Override
-        public void bytesRead(int bytes) {}
-
-        @Override
-        public void sendHeaders(Metadata headers) {}
-
-        @Override
-        public void sendMessage(WatchResponse message) {}
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            events.add(status.toString());
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public MethodDescriptor<WatchRequest, WatchResponse> getMethodDescriptor() {
-            return WatchGrpc.getWatchMethod();
+        public void onComplete() {
+            events.add("complete");
         }
     }
 }
