@@ -82,7 +82,7 @@ record InboxProgressFile(SnapshotManifest manifest, long durableBytes, Stage sta
         return progress;
     }
 
-    /** Returns {@code null} for values that {@link #write} never stores. */
+    /** Returns {@code null} if a value is missing or impossible. */
     private static @Nullable InboxProgressFile parse(ByteBuffer content) {
         try {
             long code = content.getLong();
@@ -108,19 +108,24 @@ record InboxProgressFile(SnapshotManifest manifest, long durableBytes, Stage sta
     }
 
     private static List<SnapshotFile> files(ByteBuffer content) {
-        int count = content.getInt();
+        int count = count(content);
         var files = new ArrayList<SnapshotFile>();
         for (int i = 0; i < count; i++) {
             long bytes = content.getLong();
-            int length = content.getInt();
-            if (length < 0 || length > content.remaining()) {
-                throw new BufferUnderflowException();
-            }
-            var name = new byte[length];
+            var name = new byte[count(content)];
             content.get(name);
             files.add(new SnapshotFile(new String(name, US_ASCII), bytes));
         }
         return files;
+    }
+
+    /** Reads the number of the following items, each of which has at least one byte. */
+    private static int count(ByteBuffer content) {
+        int count = content.getInt();
+        if (count < 0 || count > content.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        return count;
     }
 
     static CheckedFile file(Disk disk, String directory) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The progress file of a half-received snapshot has arbitrary content with a correct checksum, and the leader sends it again. */
+/** The progress file of a half-received snapshot has arbitrary content with a correct checksum. Then the snapshot is sent again. */
 class DamagedInboxTest implements FuzzTarget {
 
     private static final String DIRECTORY = "inbox";

@@ -63,7 +63,7 @@ class DamagedJournalTest implements FuzzTarget {
         return disk;
     }
 
-    /** An input is one directory, so it has this file next to the journal. */
+    /** An input is one directory, so it has the replica's epoch file next to the journal. */
     private static void copyEpoch(Disk from, Disk to) throws IOException {
         if (JournaledLog.exists(from)) {
             try (var in = DiskFiles.read(from, "epoch")) {
