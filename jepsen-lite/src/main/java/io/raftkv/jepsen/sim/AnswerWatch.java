@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the stable period is
  * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again in its term, or
  * its entry may have arrived within a snapshot. For the same reason, such a write may succeed in a later term. A read can be
- * repeated in the same term, so it has neither excuse.
+ * repeated in the same term, so neither applies to it.
  */
 final class AnswerWatch {
 
