@@ -78,9 +78,16 @@ class FaultsPageTest {
     }
 
     private boolean systemFileAllows(Nemesis fault) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("system.yaml"),
-                Files.readString(Path.of("examples/systems/etcd/system.yaml")) + "faults: [" + fault.name() + "]\n");
+        // The programs of a system file must exist, and only Java is certain to.
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Path file = Files.writeString(directory.resolve("system.yaml"), """
+                ports: {client: 2379}
+                start: ["%1$s"]
+                leader: ["%1$s"]
+                client: ["%1$s"]
+                workload: lin-kv
+                faults: [%2$s]
+                """.formatted(java, fault.name()));
         try {
             SystemFile.read(file);
             return !SystemFile.IMPOSSIBLE_FAULTS.contains(fault.name());

@@ -508,7 +508,8 @@ class ServerCommandTest {
         for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             var file = Files.writeString(directory.resolve("raftkv.yaml"), yaml, encoding);
 
-            var config = parse(Map.of(), "--config-file=" + file);
+            // The default directory has the server's name, which is not a valid path without a UTF-8 locale.
+            var config = parse(Map.of(), "--config-file=" + file, "--data-dir=data");
 
             assertThat(config.name()).isEqualTo("n\u00E4");
             assertThat(config.limits().maxTxnOps()).isEqualTo(7);
