@@ -16,6 +16,9 @@ final class Offer {
 
     static final String DEMAND = "needs ";
 
+    /** A new subtype of a sealed type breaks switches without a default. The first offers list no subtypes. */
+    static final String SUBTYPE = "permits ";
+
     private static final String INDENT = "  ";
 
     private final SortedMap<String, SortedSet<String>> things = new TreeMap<>();
@@ -37,8 +40,10 @@ final class Offer {
             parts.stream()
                     .filter(part -> !part.startsWith(DEMAND) && !laterParts.contains(part))
                     .forEach(part -> broken.add(thing + ": missing: " + part));
+            boolean isSealed = parts.stream().anyMatch(part -> part.startsWith(SUBTYPE));
             laterParts.stream()
-                    .filter(part -> part.startsWith(DEMAND) && !parts.contains(part))
+                    .filter(part -> part.startsWith(DEMAND) || (isSealed && part.startsWith(SUBTYPE)))
+                    .filter(part -> !parts.contains(part))
                     .forEach(part -> broken.add(thing + ": newly " + part));
         });
         return broken;

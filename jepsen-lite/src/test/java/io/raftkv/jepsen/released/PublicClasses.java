@@ -88,6 +88,15 @@ final class PublicClasses {
         if (open) {
             parts.add(type.isInterface() ? "can be implemented" : "can be extended");
         }
+        // All components in one line, because a new one breaks record patterns.
+        if (type.isRecord()) {
+            parts.add(Stream.of(type.getRecordComponents())
+                    .map(component -> name(component.getGenericType()) + " " + component.getName())
+                    .collect(Collectors.joining(", ", "record(", ")")));
+        }
+        if (type.isSealed() && !type.isEnum()) {
+            Stream.of(type.getPermittedSubclasses()).forEach(subtype -> parts.add(Offer.SUBTYPE + name(subtype)));
+        }
         supertypes(type).stream()
                 .filter(supertype -> supertype.getName().startsWith(OWN) && isOffered(supertype)
                         || Throwable.class.isAssignableFrom(type)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.KvClient;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.KvServer;
 import java.io.IOException;
@@ -86,5 +88,19 @@ class ReleasedInterfaceTest {
         assertThat(released.brokenBy(later))
                 .containsExactly(
                         "Gone is missing", "Store: missing: get(String): String", "Store: newly needs flush()");
+    }
+
+    @Test
+    void aNewComponentOfARecordAndANewSubtypeOfASealedTypeAreNamed() {
+        var today = PublicClasses.of(List.of(LogPosition.class, ReadPolicy.class));
+        var released = Offer.parse(today.print().stream()
+                .map(line -> line.replace("record(long index, long term)", "record(long index)"))
+                .filter(line -> !line.endsWith("$Lease"))
+                .toList());
+
+        assertThat(released.brokenBy(today))
+                .containsExactly(
+                        "io.raftkv.raft.core.LogPosition: missing: record(long index)",
+                        "io.raftkv.raft.core.ReadPolicy: newly permits ReadPolicy$Lease");
     }
 }
