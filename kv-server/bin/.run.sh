@@ -7,12 +7,9 @@ raftkv_find_build kv-server raft-core/common raft-core kv-client || exit 2
 raftkv_find_cache
 
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
-# RocksDB would start a shell to find this out.
-if [ -z "${ROCKSDB_MUSL_LIBC:-}" ]; then
+# RocksDB would start a shell to find this out. What counts is the C library of the JVM, because a system may have both.
+if [ -z "${ROCKSDB_MUSL_LIBC:-}" ] && grep -qsF /ld-linux "$java"; then
   export ROCKSDB_MUSL_LIBC=false
-  for linker in /lib/ld-musl-*; do
-    [ ! -e "$linker" ] || ROCKSDB_MUSL_LIBC=true
-  done
 fi
 
 native=''

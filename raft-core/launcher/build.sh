@@ -13,9 +13,19 @@ raftkv_find_build() {
   fi
   target=$raftkv_root/$1/target
   raftkv_find_or_make_build "$@" || return
+  raftkv_remove_old_libraries
   # In a fixed order, because a class archive is valid for only one class path.
   class_path=$jar$(printf ':%s' "$target"/lib/*.jar)
 }
+
+# Maven leaves the copy of a library that was updated or removed, and its old classes could hide the current ones.
+raftkv_remove_old_libraries() (
+  [ -s "$target/class-path" ] || exit 0
+  needed=$(cat "$target/class-path")
+  for library in "$target"/lib/*.jar; do
+    case $needed in *"lib/${library##*/}"*) ;; *) rm -f "$library" || true ;; esac
+  done
+)
 
 raftkv_use_installation() {
   target=$raftkv_root/lib
@@ -144,12 +154,6 @@ raftkv_maven() (
       head -n 40 >&2
     raftkv_say "the build failed; Maven's whole output is in $raftkv_root/target/build.log"
     exit 1
-  fi
-  # Maven leaves the copy of a library that is not needed any longer, and its old classes could hide the current ones.
-  if [ -s "$1/target/class-path" ]; then
-    for library in "$1"/target/lib/*.jar; do
-      grep -qF "lib/${library##*/}" "$1/target/class-path" || rm -f "$library"
-    done
   fi
   raftkv_say "built in $(($(date +%s) - start)) s"
 )

@@ -337,6 +337,27 @@ class LaunchScriptTest {
     }
 
     @Test
+    void linkerOfTheJvmDecidesAboutMuslAndOtherwiseRocksDbDoes() throws Exception {
+        String printsChoice = JAVA + "echo musl=$ROCKSDB_MUSL_LIBC >>\"$CALLS\"\n";
+
+        program("java", printsChoice + "# /lib64/ld-linux-x86-64.so.2\n");
+        assertThat(run(List.of())).last().isEqualTo("musl=false");
+
+        program("java", printsChoice + "# /lib/ld-musl-x86_64.so.1\n");
+        assertThat(run(List.of())).last().isEqualTo("musl=");
+    }
+
+    @Test
+    void olderVersionOfALibraryIsNotLoadedAfterTheUsersOwnBuild() throws Exception {
+        var target = installation.resolve("kv-server/target");
+        Files.createFile(target.resolve("lib/netty-1.jar"));
+        Files.createFile(target.resolve("lib/netty-2.jar"));
+        Files.writeString(target.resolve("class-path"), "lib/netty-2.jar");
+
+        assertThat(run(List.of())).last().asString().contains("netty-2.jar").doesNotContain("netty-1.jar");
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
     void emojiInThePathIsRefusedWithTheReason() throws Exception {
         installation = Files.move(installation, directory.resolve("📚"));
