@@ -51,6 +51,12 @@ static int waiting;
 static int working = 1;
 static int rounds_to_pause; // its address is the condition of the thread that waits for the pause
 
+// Linux allows 15 characters in a thread's name. JDK 25 drops the end of a longer one, and JDK 26 the middle. Both keep the first 7.
+static int is_thread(const char *java_name) {
+    char name[16];
+    return pthread_getname_np(pthread_self(), name, sizeof name) == 0 && strncmp(name, java_name, 7) == 0;
+}
+
 // Clocks
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
@@ -173,9 +179,7 @@ int poll(struct pollfd *sockets, nfds_t count, int millis) {
 
 // The JVM's thread for signals waits like this for the whole run. Others use a semaphore as a lock, which must not let time pass.
 int sem_wait(sem_t *semaphore) {
-    char name[16];
-    pthread_getname_np(pthread_self(), name, sizeof name);
-    if (strcmp(name, "Signal Dispatch") != 0) return REAL(sem_wait)(semaphore);
+    if (!is_thread("Signal Dispatcher")) return REAL(sem_wait)(semaphore);
     add_working(-1);
     int result = REAL(sem_wait)(semaphore);
     add_working(1);
@@ -222,9 +226,7 @@ static int server_at(const struct sockaddr_in *address) {
 }
 
 int listen(int socket, int backlog) {
-    char name[16];
-    pthread_getname_np(pthread_self(), name, sizeof name);
-    if (strncmp(name, "raft-transport", 14) == 0) getsockname(socket, (struct sockaddr *) &own, &(socklen_t){sizeof own});
+    if (is_thread("raft-transport")) getsockname(socket, (struct sockaddr *) &own, &(socklen_t){sizeof own});
     return REAL(listen)(socket, backlog);
 }
 
