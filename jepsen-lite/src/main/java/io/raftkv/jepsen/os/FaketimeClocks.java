@@ -218,15 +218,19 @@ public final class FaketimeClocks implements ClockControl {
 
     /** Measures the clock of a new process. Variables such as FAKETIME can override the tester's setting. */
     boolean showsSetting(ServerLocation server, Map<String, String> environment) {
-        var date = new ProcessBuilder("date", "+%s%3N").redirectError(ProcessBuilder.Redirect.DISCARD);
+        return showsSetting(server, environment, "date");
+    }
+
+    boolean showsSetting(ServerLocation server, Map<String, String> environment, String dateProgram) {
+        // Nanoseconds, because only GNU's date obeys a width such as that of %3N.
+        var date = new ProcessBuilder(dateProgram, "+%s%N").redirectError(ProcessBuilder.Redirect.DISCARD);
         date.environment().clear();
         date.environment().putAll(environment);
         Clock clock = clockOf(server);
         long before = System.currentTimeMillis();
         try (var output = date.start().getInputStream()) {
-            double elapsed = Long.parseLong(new String(output.readAllBytes(), StandardCharsets.UTF_8).strip())
-                    - 1e3 * clock.ahead
-                    - before;
+            long nanos = Long.parseLong(new String(output.readAllBytes(), StandardCharsets.UTF_8).strip());
+            double elapsed = nanos / MILLION - 1e3 * clock.ahead - before;
             return elapsed >= -ROUNDING_MILLIS
                     && elapsed <= Math.max(1, clock.rate) * (System.currentTimeMillis() - before + ROUNDING_MILLIS);
         } catch (IOException | NumberFormatException unmeasured) {

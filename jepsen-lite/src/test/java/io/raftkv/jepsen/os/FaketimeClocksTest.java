@@ -82,6 +82,19 @@ class FaketimeClocksTest {
         assertThat(directory.resolve("faketime")).content().doesNotContain(".", ",");
     }
 
+    /** As that of uutils does, which Ubuntu 26.04 has. */
+    @Test
+    void aJumpCountsIfDateIgnoresTheWidthOfNanoseconds() throws IOException {
+        assumeTrue(clocks.problem().isEmpty(), clocks.problem());
+        Path date = Files.writeString(directory.resolve("date"), "#!/bin/bash\nexec /bin/date \"${@//%[1-8]N/%N}\"\n");
+        assertThat(date.toFile().setExecutable(true)).isTrue();
+        var environment = clocks.environment(server);
+
+        clocks.jump(server, Duration.ofMillis(900));
+
+        assertThat(clocks.showsSetting(server, environment, date.toString())).isTrue();
+    }
+
     @Test
     void aJumpCountsOnlyIfAClockWithTheServersEnvironmentShowsIt() {
         assumeTrue(clocks.problem().isEmpty(), clocks.problem());
