@@ -27,6 +27,7 @@ import picocli.CommandLine.ScopeType;
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
+        exitCodeOnExecutionException = JepsenLite.UNKNOWN,
         footerHeading = "%nExit status: ",
         footer = "0 all good, 1 a violation, 2 unknown, an error or wrong usage.")
 public final class JepsenLite {
@@ -43,7 +44,19 @@ public final class JepsenLite {
 
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] args) {
-        System.exit(run(args, System.out, System.err));
+        int status = UNKNOWN;
+        try {
+            status = run(args, System.out, System.err);
+        } catch (OutOfMemoryError full) {
+            System.err.println("jepsen-lite: out of memory, so there is no verdict: " + full.getMessage()
+                    + "; run a shorter test, or allow more memory, as with RAFTKV_JAVA_OPTS=-Xmx8g");
+        } catch (RuntimeException | Error crash) {
+            System.err.println("jepsen-lite: the tester has crashed, so there is no verdict:");
+            crash.printStackTrace(System.err);
+        } finally {
+            // Even if printing fails. After an uncaught error, the JVM would exit with the status of a violation.
+            System.exit(status);
+        }
     }
 
     /** Runs the command. The exit code is 0 if everything is good, 1 for a violation, and 2 for anything else. */
