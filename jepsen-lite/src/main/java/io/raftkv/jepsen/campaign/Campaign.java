@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -176,12 +178,17 @@ public final class Campaign {
     private Conclusion run(Worlds worlds, LongFunction<Plan> plans, int threads, LongPredicate continues)
             throws IOException, InterruptedException {
         try {
-            SeedLoop.run(
-                    options.firstSeed(),
-                    threads,
-                    seed -> seed == options.firstSeed()
-                            || (violation == null && !tally.hasTooManyIncidents() && continues.test(seed)),
-                    seed -> runSeed(worlds, plans.apply(seed)));
+            // On a thread of its own, because on a busy machine no run may end for minutes.
+            try (var progress = Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("progress").daemon().factory())) {
+                var unused = progress.scheduleWithFixedDelay(this::printProgressIfDue, 0, 250, TimeUnit.MILLISECONDS);
+                SeedLoop.run(
+                        options.firstSeed(),
+                        threads,
+                        seed -> seed == options.firstSeed()
+                                || (violation == null && !tally.hasTooManyIncidents() && continues.test(seed)),
+                        seed -> runSeed(worlds, plans.apply(seed)));
+            }
             Failure found = violation;
             return found == null ? concludeWithoutViolation(requireNonNull(last)) : conclude(found);
         } catch (RuntimeException | IOException | InterruptedException | Error failed) {
@@ -304,10 +311,7 @@ public final class Campaign {
         }
         if (isPrinted(run)) {
             report.print(run, isSearch);
-        } else if (options.within() != null && !isTimeUp() && elapsed().compareTo(nextLine) >= 0) {
             nextLine = elapsed().plus(BETWEEN_LINES);
-            report.err()
-                    .println(elapsed().toSeconds() + " s of " + options.within().toSeconds() + " s: " + tally.counts());
         }
         if (!isSearch || !run.isSimulated() || result.isViolated()) { // a search has thousands of simulated runs
             ci.add(result, run.seconds(), report.again(run.world()));
@@ -317,6 +321,16 @@ public final class Campaign {
         }
         if (run.isReal() || result.isViolated()) {
             report.save(ci.unfinished());
+        }
+    }
+
+    private synchronized void printProgressIfDue() {
+        Duration within = options.within();
+        if (within != null && elapsed().compareTo(nextLine) >= 0) {
+            nextLine = elapsed().plus(BETWEEN_LINES);
+            report.err()
+                    .println(elapsed().toSeconds() + " s of " + within.toSeconds() + " s: " + tally.counts()
+                            + (isTimeUp() || violation != null ? "; finishing the runs that have begun" : ""));
         }
     }
 
@@ -352,6 +366,7 @@ public final class Campaign {
             }
         } else {
             explainSearch(latest);
+            report.printTable(coverage.summary());
         }
         if (isSearch
                 || !(verdict instanceof Verdict.Valid)

@@ -6,8 +6,10 @@ import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +55,7 @@ public final class Coverage {
     /** The open items, each with the number of its attempts. */
     private final Map<Item, Integer> owed = new LinkedHashMap<>();
 
-    private final Set<Item> done = new HashSet<>();
+    private final Set<Item> done = new LinkedHashSet<>();
 
     /** The checks that only some runs have, so that a miss is not followed by many more attempts. */
     private final Set<String> rareChecks = new HashSet<>();
@@ -154,6 +156,23 @@ public final class Coverage {
         return faults.stream()
                 .filter(name -> attempts.test(owed.getOrDefault(new Item(Kind.FAULTS, name), -1)))
                 .toList();
+    }
+
+    /** The rows of the table that ends a search, in their order, each with its label. */
+    synchronized Map<String, List<String>> summary() {
+        var rows = new LinkedHashMap<String, List<String>>();
+        rows.put("faults injected", names(done, item -> item.kind() == Kind.FAULTS));
+        rows.put("workloads run", names(done, item -> item.kind() == Kind.WORKLOADS));
+        rows.put("checks passed", names(done, item -> item.kind() == Kind.CHECKS));
+        if (!failed().isEmpty()) {
+            rows.put("without effect", names(owed.keySet(), failing::contains));
+        }
+        rows.put("not tried", names(owed.keySet(), item -> !failing.contains(item)));
+        return rows;
+    }
+
+    private static List<String> names(Collection<Item> items, Predicate<Item> isNamed) {
+        return items.stream().filter(isNamed).map(Item::name).toList();
     }
 
     /** Names what could not be made to happen; empty if there is nothing. */

@@ -21,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -63,6 +65,9 @@ public record RunReport(
     public static final String ERROR_LOGS = "error-logs";
 
     public static final String LOGS = "logs";
+
+    /** So that a row of a table fits into 120 columns. */
+    private static final int WIDTH_OF_NAMES = 84;
 
     /** The report of another run. */
     RunReport in(Path other, @Nullable Path itsSchedule) {
@@ -109,6 +114,27 @@ public record RunReport(
                             "  " + finding.check() + ": " + finding.verdict().explanation()));
             err.println("  " + again(run.world()));
         }
+    }
+
+    /** Prints a line for each label, with the number of its names and those that fit. Programs read the verdict instead. */
+    void printTable(Map<String, List<String>> rows) {
+        err.println();
+        rows.forEach((label, names) -> {
+            int shown = names.size();
+            while (shown > 1 && String.join(", ", names.subList(0, shown)).length() > WIDTH_OF_NAMES) {
+                shown--;
+            }
+            String rest = shown == names.size() ? "" : " and " + (names.size() - shown) + " more";
+            err.println(String.format(
+                            Locale.ROOT,
+                            "  %-15s %3d  %s%s",
+                            label,
+                            names.size(),
+                            String.join(", ", names.subList(0, shown)),
+                            rest)
+                    .stripTrailing());
+        });
+        err.println();
     }
 
     /** Explains the last run, and writes its files if a directory was given. */

@@ -448,7 +448,11 @@ final class RunCommand extends Subcommand {
                         .filter(SelfTest::isPeriodic)
                         .map(SelfTest::check)
                         .toList());
-        Campaign campaign = searchOf(title, flags.seed(), within == null ? USUAL_SEARCH : within, plan);
+        Duration time = within == null ? USUAL_SEARCH : within;
+        Campaign campaign = searchOf(title, flags.seed(), time, plan);
+        campaign.announce("plan: random tests of raft-kv for " + time.toSeconds()
+                + " s, or until one finds a violation; --within sets the time");
+        campaign.announce("  simulation: whole clusters under random faults, with a simulated network, disk and clock");
         try (var worker = new Worker(List.of())) {
             if (NARROWING.stream().noneMatch(this::isGiven)) {
                 plan.workloads(workloadsOf(SequenceKind.ROUND));
@@ -458,6 +462,8 @@ final class RunCommand extends Subcommand {
             if (!isGiven("--world")
                     && !isGiven("--nemesis")
                     && (workload == null || !Workloads.create(workload).isOnlySimulated())) {
+                campaign.announce(
+                        "  real processes: the same tests with servers on loopback, if the search lasts a minute or more");
                 campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
                 plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
             }
@@ -471,6 +477,8 @@ final class RunCommand extends Subcommand {
             campaign.announce("this search tests less, because " + obstacle);
             return;
         }
+        campaign.announce(
+                "  sequences: random steps of clients and operators, such as a restore, against real servers in virtual time");
         // Most kinds need two seeds for their variants. A single thread must also simulate meanwhile.
         int turnsWithoutPause = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
         campaign.interleave(

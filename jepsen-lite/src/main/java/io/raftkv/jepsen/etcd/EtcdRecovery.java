@@ -10,6 +10,8 @@ import io.raftkv.jepsen.os.Poll;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -22,33 +24,45 @@ public record EtcdRecovery(EtcdServers servers, Duration limit) {
 
     /** Waits until newly started servers have a leader. Ends early if one of them ends by itself. */
     Verdict awaitFirstLeader() {
-        if (Poll.until(() -> haveOneLeader() || !servers.table().crashes().isEmpty()) && haveOneLeader()) {
-            return new Verdict.Valid("S" + servers.leaders().getFirst() + " leads");
+        // The verdict rests on the statuses that ended the wait. On a busy machine, a second request may time out.
+        var statuses = new TreeMap<Long, MemberStatus>();
+        Poll.until(() -> {
+            statuses.clear();
+            statuses.putAll(servers.statuses());
+            return haveOneLeader(statuses) || !servers.table().crashes().isEmpty();
+        });
+        if (haveOneLeader(statuses)) {
+            return new Verdict.Valid(nameOf(statuses.firstEntry().getValue().leader(), statuses) + " leads");
         }
         var exits = servers.table().crashes();
         if (!exits.isEmpty()) {
             return new Verdict.Invalid(String.join("\n", exits));
         }
-        var statuses = servers.statuses();
         String when = " within " + Poll.LIMIT.toSeconds() + " s after their first start: ";
         return new Verdict.Invalid(
                 statuses.keySet().containsAll(servers.ids())
-                        ? "the servers elected no leader" + when + statuses
+                        ? "the servers elected no leader" + when + describe(servers.ids(), statuses)
                         : "the tester's client got no status from some servers" + when + servers.lastError());
     }
 
     /** Waits until all servers run, follow one leader and have applied the same log. Nobody may write meanwhile. */
     public Verdict awaitAgreement() {
         long begun = System.nanoTime();
-        boolean agree = Poll.until(limit, () -> {
-            servers.ids().forEach(servers::restart);
-            return haveOneLeader() && haveAppliedTheSameLog(servers.statuses());
-        });
+        String disagreement = Poll.untilPasses(
+                limit,
+                () -> {
+                    servers.ids().forEach(servers::restart);
+                    var statuses = servers.statuses();
+                    return haveOneLeader(statuses) && haveAppliedTheSameLog(statuses)
+                            ? ""
+                            : describe(servers.ids(), statuses);
+                },
+                line -> {});
         double seconds = (System.nanoTime() - begun) / 1e9;
-        return agree
+        return disagreement.isEmpty()
                 ? new Verdict.Valid("%.1f s after the last fault was healed all members agreed".formatted(seconds))
                 : new Verdict.Invalid(limit.toSeconds() + " s after the last fault was healed the members had not"
-                        + " agreed on a leader and one log: " + servers.statuses());
+                        + " agreed on a leader and one log: " + disagreement);
     }
 
     /** Checks that every member completes a write, which changes nothing, and a read. */
@@ -78,8 +92,31 @@ public record EtcdRecovery(EtcdServers servers, Duration limit) {
         return StateComparison.of(members, Poll.LIMIT);
     }
 
-    private boolean haveOneLeader() {
-        var statuses = servers.statuses();
+    /** One line with the leader, the term and the progress that each server has reported. */
+    static String describe(List<Long> ids, Map<Long, MemberStatus> statuses) {
+        var parts = new StringJoiner("; ");
+        for (long id : ids) {
+            MemberStatus status = statuses.get(id);
+            parts.add(
+                    status == null
+                            ? "S" + id + " does not answer"
+                            : "S" + id
+                                    + (status.isLeader() ? " leads" : " follows " + nameOf(status.leader(), statuses))
+                                    + " in term " + status.raftTerm() + ", and has applied " + status.raftAppliedIndex()
+                                    + " of " + status.raftIndex() + " entries");
+        }
+        return parts.toString();
+    }
+
+    private static String nameOf(long memberId, Map<Long, MemberStatus> statuses) {
+        return statuses.entrySet().stream()
+                .filter(server -> server.getValue().header().memberId() == memberId)
+                .map(server -> "S" + server.getKey())
+                .findFirst()
+                .orElse(memberId == 0 ? "no leader" : "member " + Long.toHexString(memberId));
+    }
+
+    private boolean haveOneLeader(Map<Long, MemberStatus> statuses) {
         return statuses.keySet().containsAll(servers.ids())
                 && statuses.values().stream()
                                 .map(MemberStatus::leader)

@@ -1,16 +1,19 @@
 package io.raftkv.jepsen.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
@@ -141,6 +144,33 @@ class CampaignTest {
         findingsOfRun = number -> number == 1 ? List.of(RECOVERED, crash) : List.of(RECOVERED);
 
         assertThat(search(null, false)).isEqualTo(expected);
+    }
+
+    @Test
+    void aSearchEndsWithATableOfWhatWasAndWasNotTested() throws Exception {
+        search(Duration.ZERO, false);
+
+        assertThat(output.toString().lines())
+                .containsSequence("  faults injected   1  kill", "  workloads run     1  register")
+                .contains("  not tried         2  pause, restart")
+                .anyMatch(line -> line.matches("  checks passed .* recovery.*"));
+    }
+
+    @Test
+    void progressIsShownWhileNoRunEnds() {
+        var clock = new AtomicLong();
+        var options = new Campaign.Options(1, Duration.ofMinutes(10), false, false);
+        var campaign = new Campaign("test", options, coverage, report(), clock::get);
+        Worlds slow = (plan, progress) -> {
+            clock.set(Duration.ofSeconds(11).toNanos());
+            Poll.until(() -> !output.toString().isEmpty());
+            throw new HarnessException("enough");
+        };
+
+        assertThatThrownBy(() -> campaign.search(slow, new Draw(null, null)::test, 1))
+                .hasMessage("enough");
+
+        assertThat(output.toString()).startsWith("11 s of 600 s: 0 of 0 runs");
     }
 
     @Test
