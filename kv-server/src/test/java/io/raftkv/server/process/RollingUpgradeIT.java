@@ -37,6 +37,9 @@ class RollingUpgradeIT {
 
     static final String FROM = "raftkv.upgrade.from";
 
+    /** It has no leases, and the first format of the store. */
+    private static final String FIRST_RELEASE = "34057d1";
+
     private static final int CLIENTS = 8;
     private static final List<String> KEYS =
             IntStream.range(0, 20).mapToObj(i -> "key-" + i).toList();
@@ -59,7 +62,9 @@ class RollingUpgradeIT {
                 awaitWrites(clients);
                 var first = follower(cluster);
                 upgrade(cluster, first, clients);
-                requestsAboutLeasesWait(first);
+                if (FIRST_RELEASE.equals(System.getProperty(FROM))) {
+                    requestsAboutLeasesWait(first);
+                }
                 lead(cluster, first);
                 awaitWrites(clients);
                 missWritesAndComeBack(cluster, follower(cluster), clients);
@@ -81,6 +86,7 @@ class RollingUpgradeIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = FROM, matches = FIRST_RELEASE)
     void aLargeStoreMigratesOnlyAfterTheLastUpgradeAndSurvivesAKillMeanwhile() {
         try (var cluster = TestCluster.start(processes, former, SHORT_LOG);
                 var loader =

@@ -56,6 +56,12 @@ final class RocksTuning implements AutoCloseable {
     /** Smaller than RocksDB's 64 MiB, so that a merge needs less free space. */
     private static final long SHARED_FILE_BYTES = 16L << 20;
 
+    /**
+     * The format of RocksDB 10.10, which earlier releases use. During a rolling upgrade, they receive our tables in snapshots, so the
+     * format must not follow RocksDB's default.
+     */
+    private static final int TABLE_FORMAT = 6;
+
     static final int BLOCK_BYTES = 4 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
@@ -88,6 +94,7 @@ final class RocksTuning implements AutoCloseable {
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setLevelCompactionDynamicLevelBytes(true)
             .setTableFormatConfig(new BlockBasedTableConfig()
+                    .setFormatVersion(TABLE_FORMAT)
                     .setBlockCache(cache)
                     .setBlockSize(BLOCK_BYTES)
                     .setFilterPolicy(bloomFilter)

@@ -10,6 +10,8 @@ import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
@@ -149,6 +151,25 @@ class RocksStoreTest extends OrderedStoreContract {
                 .hasMessageContaining(directory.toString())
                 .hasMessageContaining("damaged")
                 .hasMessageContaining("rebuild the member from its peers");
+    }
+
+    @Test
+    void tablesHaveTheFormatThatEarlierReleasesCanReceive() throws IOException {
+        Path directory = temporary.resolve("format");
+        try (var store = RocksStore.open(directory)) {
+            put(store, "a", "1");
+        }
+
+        try (var files = Files.walk(directory)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".sst")))
+                    .isNotEmpty()
+                    .allSatisfy(table -> {
+                        // A table ends with its format version and a magic number.
+                        var bytes = ByteBuffer.wrap(Files.readAllBytes(table)).order(ByteOrder.LITTLE_ENDIAN);
+                        assertThat(bytes.getInt(bytes.limit() - Long.BYTES - Integer.BYTES))
+                                .isEqualTo(6);
+                    });
+        }
     }
 
     @Test
