@@ -33,6 +33,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionResponse;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -73,7 +74,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
 
     private FakeServer(Behaviour behaviour) {
         this.behaviour = behaviour;
-        this.server = listen(0);
+        this.server = listen(FreePorts.pick());
         this.port = server.getPort();
     }
 

@@ -16,6 +16,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.mvccpb.Event;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -47,7 +48,7 @@ final class FakeWatchServer extends WatchGrpc.WatchImplBase implements AutoClose
     FakeWatchServer(long revision) {
         this.revision = revision;
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+            server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                     .addService(this)
                     .addService(new Reads())
                     .build()

@@ -12,6 +12,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -68,7 +69,7 @@ class LeaseTest {
 
     /** To a server that grants every TTL, and ends each renewal with this status. */
     private void connect(Status failure) throws IOException {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                 .addService(new LeaseGrpc.LeaseImplBase() {
                     @Override
                     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> answer) {

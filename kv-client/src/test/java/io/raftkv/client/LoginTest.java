@@ -19,6 +19,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthenticateResponse;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class LoginTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                 .addService(new Puts())
                 .addService(new Logins())
                 .intercept(new TokenReader())
@@ -82,7 +83,7 @@ class LoginTest {
                 answer.onError(Status.UNAVAILABLE.asException());
             }
         };
-        var left = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        var left = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                 .addService(failing)
                 .addService(new AuthGrpc.AuthImplBase() {
                     @Override

@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.OkToStopRequest;
 import io.raftkv.client.proto.raftkv.OkToStopResponse;
+import io.raftkv.common.FreePorts;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ class ObstaclesToStopTest {
 
     @Test
     void serverMayWaitLongerForAHangingMachineThanOtherRequestsMayTake() throws Exception {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                 .addService(new KeyspacesGrpc.KeyspacesImplBase() {
                     @Override
                     public void okToStop(OkToStopRequest request, StreamObserver<OkToStopResponse> answer) {

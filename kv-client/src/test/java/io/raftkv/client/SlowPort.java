@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -15,7 +16,7 @@ public final class SlowPort implements AutoCloseable {
 
     /** Listens until it is closed. */
     public SlowPort(FakeServer server, Duration delay) throws IOException {
-        this.port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        this.port = new ServerSocket(FreePorts.pick(), 50, InetAddress.getLoopbackAddress());
         this.server = server.endpoint().port();
         this.delay = delay;
         Thread.ofVirtual().start(this::accept);

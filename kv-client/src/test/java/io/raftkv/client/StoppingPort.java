@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.common.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class StoppingPort implements AutoCloseable {
     private static final int SETTINGS = 4;
     private static final int GOAWAY = 7;
 
-    private final ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    private final ServerSocket port = new ServerSocket(FreePorts.pick(), 1, InetAddress.getLoopbackAddress());
 
     StoppingPort(Call call) throws IOException {
         Thread.ofPlatform().daemon().start(() -> serve(call));

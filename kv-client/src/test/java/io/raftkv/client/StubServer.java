@@ -17,6 +17,7 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -34,7 +35,7 @@ public final class StubServer implements AutoCloseable {
     /** Starts a server that refuses one request, after the given number of answers. */
     public StubServer(int answers) throws IOException {
         this.answers = answers;
-        var builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+        var builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()));
         for (var service : List.of(
                 KVGrpc.getServiceDescriptor(),
                 AuthGrpc.getServiceDescriptor(),

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Put;
-import io.raftkv.server.process.FreePorts;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

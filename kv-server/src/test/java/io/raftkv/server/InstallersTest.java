@@ -2,10 +2,10 @@ package io.raftkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.server.config.ServerCommand;
-import io.raftkv.server.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.AuthSettings;
@@ -23,7 +24,6 @@ import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.ServerTimers;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
-import io.raftkv.server.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftkv.common.FreePorts;
 import io.raftkv.jepsen.nemesis.Moment;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ class MomentPollerTest {
     @BeforeEach
     void start() throws IOException {
         http = HttpClient.newHttpClient();
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.pick()), 0);
         server.createContext("/metrics", exchange -> {
             byte[] text = metrics.apply(looks.getAndIncrement()).getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, text.length);

@@ -18,6 +18,7 @@ import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.common.FreePorts;
 import io.raftkv.jepsen.checker.Verdict;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,7 +86,8 @@ class StateComparisonTest {
     }
 
     private Endpoint start(Member member) throws IOException {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        var server = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.pick()))
                 .addService(member)
                 .addService(member.keys())
                 .build()

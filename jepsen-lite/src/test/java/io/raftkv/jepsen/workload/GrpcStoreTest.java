@@ -11,6 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.common.FreePorts;
 import io.raftkv.jepsen.process.Program;
 import io.raftkv.raft.node.RaftNode;
 import java.io.IOException;
@@ -30,7 +31,8 @@ class GrpcStoreTest {
 
     @BeforeEach
     void startAServerWithoutSpace() throws IOException {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        server = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.pick()))
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
                     public void put(PutRequest request, StreamObserver<PutResponse> answer) {

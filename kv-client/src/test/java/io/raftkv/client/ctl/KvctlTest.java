@@ -15,6 +15,7 @@ import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.common.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -248,7 +249,7 @@ class KvctlTest {
     /** As the port for other members. */
     @Test
     void portThatServesNoClientsIsNamed() throws IOException {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                 .build()
                 .start();
         try {

@@ -3,8 +3,8 @@ package io.raftkv.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.sim.LinkConditions;
-import io.raftkv.server.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +32,7 @@ class ProxyTest {
 
     @BeforeEach
     void connect() throws IOException {
-        target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        target = new ServerSocket(FreePorts.pick(), 1, InetAddress.getLoopbackAddress());
         var listen = proxy.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), target.getLocalPort()),

@@ -3,6 +3,7 @@ package io.raftkv.server.localcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +29,7 @@ class ClusterViewTest {
                 raft_peer_state{peer="1"} 2.0
                 raftkv_db_bytes 6144.0
                 """.getBytes(StandardCharsets.UTF_8);
-        var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.pick()), 0);
         server.createContext(
                 "/metrics",
                 exchange -> CompletableFuture.delayedExecutor(1500, TimeUnit.MILLISECONDS)

@@ -3,9 +3,9 @@ package io.raftkv.server.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.Url;
-import io.raftkv.server.process.FreePorts;
 import io.raftkv.server.proto.CandidateAnswer;
 import java.net.InetAddress;
 import java.net.ServerSocket;

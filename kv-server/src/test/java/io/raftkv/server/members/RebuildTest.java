@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.raft.transport.PeerState;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
-import io.raftkv.server.process.FreePorts;
 import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.proto.MembersRequest;
 import io.raftkv.server.proto.NewcomerAnswer;

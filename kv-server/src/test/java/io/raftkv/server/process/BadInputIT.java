@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -144,9 +145,11 @@ class BadInputIT {
         var member = member("n1");
         Files.createDirectory(
                 member.dataDir(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
-        assumeTrue(!Files.isWritable(member.dataDir()), "this user, such as root, may write everywhere");
+        boolean isRoot = Files.isWritable(member.dataDir());
+        var build = isRoot ? ServerBuild.underTest().obeyingPermissions() : ServerBuild.underTest();
 
-        assertThat(refusal(alone(member))).contains(member.dataDir().toString(), "--data-dir");
+        assertThat(refusal(processes.start(build, "refused", alone(member))))
+                .contains(member.dataDir().toString(), "--data-dir");
     }
 
     @Test
@@ -207,7 +210,10 @@ class BadInputIT {
     }
 
     private String refusal(List<String> jvmFlags, List<String> flags) {
-        var process = processes.start(ServerBuild.underTest(), jvmFlags, "refused", flags);
+        return refusal(processes.start(ServerBuild.underTest(), jvmFlags, "refused", flags));
+    }
+
+    private static String refusal(ServerProcess process) {
         int code = process.awaitExit();
         var output = process.output();
         assertThat(code).as("exit code of a server that printed %s", output).isEqualTo(REFUSED);

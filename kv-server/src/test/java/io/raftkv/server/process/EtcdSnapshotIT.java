@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.server.backup.TestSnapshots;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;

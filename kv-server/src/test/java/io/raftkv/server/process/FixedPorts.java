@@ -2,6 +2,7 @@ package io.raftkv.server.process;
 
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package io.raftkv.server.process;
 
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.common.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;

@@ -15,6 +15,7 @@ import io.raftkv.client.Member;
 import io.raftkv.client.Op;
 import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
+import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

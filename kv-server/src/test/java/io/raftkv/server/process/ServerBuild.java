@@ -28,6 +28,12 @@ record ServerBuild(String classPath, List<String> jvmFlags, List<String> wrapper
         return new ServerBuild(classPath, jvmFlags, List.of("sh", "-c", "ulimit -n " + max + " && exec \"$@\"", "sh"));
     }
 
+    /** For root, who may otherwise write everywhere. */
+    ServerBuild obeyingPermissions() {
+        return new ServerBuild(
+                classPath, jvmFlags, List.of("setpriv", "--inh-caps=-all", "--bounding-set=-dac_override"));
+    }
+
     private static final Path TARGET = Path.of("target").toAbsolutePath();
     /** Without the slow tests, a class archive would cost more than it saves. */
     private static final boolean STARTS_FEW_SERVERS = "!slow".equals(System.getProperty("raftkv.test.tags"));

@@ -1,6 +1,7 @@
 package io.raftkv.server.process;
 
 import io.raftkv.client.Endpoint;
+import io.raftkv.common.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

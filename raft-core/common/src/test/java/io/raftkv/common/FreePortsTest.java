@@ -37,4 +37,15 @@ class FreePortsTest {
 
         assertThat(ports).hasSize(60).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
     }
+
+    @Test
+    void portOfAStoppedServerIsNotGivenToTheNextServers() {
+        var ports = new ArrayList<Integer>();
+        for (int i = 0; i < 100; i++) {
+            ports.add(FreePorts.pick());
+        }
+        ports.addAll(FreePorts.pick(100, reservations::add));
+
+        assertThat(ports).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
+    }
 }

@@ -3,6 +3,7 @@ package io.raftkv.raft.example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
@@ -11,7 +12,6 @@ import io.raftkv.raft.transport.LogRecorder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -42,7 +42,7 @@ class ReturningServersTest {
     @BeforeEach
     void chooseAddresses() throws IOException {
         for (long id = 1; id <= 3; id++) {
-            cluster.put(id, "127.0.0.1:" + freePort());
+            cluster.put(id, "127.0.0.1:" + FreePorts.pick());
         }
     }
 
@@ -102,7 +102,7 @@ class ReturningServersTest {
         add(1, 5);
         close(3);
 
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + FreePorts.pick();
         change(members -> members.isVoter(4), new Step.Remove(3), new Step.AddVoter(4, address));
         running.put(4L, ReplicatedCounter.start(4, listen(address), new TreeMap<>(), directory.resolve("n4")));
         awaitParticipation(4); // until then, 1 and 2 are both needed
@@ -196,12 +196,6 @@ class ReturningServersTest {
     private static InetSocketAddress listen(String address) {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), Integer.parseInt(address.substring(address.indexOf(':') + 1)));
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.Queryable;
@@ -24,9 +25,7 @@ import io.raftkv.raft.transport.proto.RaftClientsGrpc;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,9 +185,7 @@ class LimitedCallsTest {
 
     /** Starts a server, and returns a client when it has a leader. */
     private RaftClient start() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        port = FreePorts.pick();
         var address = "127.0.0.1:" + port;
         opened.add(RaftServer.builder(CLUSTER, 1, address, directory.resolve("data"))
                 .security(security)

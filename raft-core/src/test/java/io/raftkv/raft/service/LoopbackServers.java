@@ -1,11 +1,8 @@
 package io.raftkv.raft.service;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.session.Sum;
 import io.raftkv.raft.transport.PeerSecurity;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,12 +59,6 @@ abstract class LoopbackServers {
     }
 
     String address(long id) {
-        return addresses.computeIfAbsent(id, unused -> {
-            try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + socket.getLocalPort();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return addresses.computeIfAbsent(id, unused -> "127.0.0.1:" + FreePorts.pick());
     }
 }

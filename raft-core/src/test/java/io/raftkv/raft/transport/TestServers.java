@@ -4,17 +4,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.common.FreePorts;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,18 +86,8 @@ final class TestServers implements AutoCloseable {
     private final List<Server> running = new ArrayList<>();
 
     TestServers(int count) {
-        var reserved = new ArrayList<ServerSocket>();
-        try {
-            for (long id = 1; id <= count; id++) {
-                var socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                reserved.add(socket);
-                addresses.put(id, List.of(new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort())));
-            }
-            for (var socket : reserved) {
-                socket.close();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (long id = 1; id <= count; id++) {
+            addresses.put(id, List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.pick())));
         }
     }
 
