@@ -55,21 +55,21 @@
     <!-- The JDK that compiles and tests; Maven itself may run on Java 17. -->
     <raftkv.jdk>[21,)</raftkv.jdk>
 
-    <protobuf.version>4.35.1</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code refuses an older protobuf than its generator, and the BOMs of frameworks pin older ones. -->
     <protoc.version>4.29.0</protoc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
-    <grpc.version>1.85.1</grpc.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <grpc.version>1.86.0</grpc.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
@@ -78,11 +78,11 @@
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <jetcd.version>0.8.6</jetcd.version>
 
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
