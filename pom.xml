@@ -86,8 +86,14 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
+    <!-- A module's tests belong to one stage of .ci/run, which skips those of the others. -->
+    <raftkv.skip>false</raftkv.skip>
+    <raftkv.skip.product>${raftkv.skip}</raftkv.skip.product>
+    <raftkv.skip.tester>${raftkv.skip}</raftkv.skip.tester>
+    <raftkv.skip.course>${raftkv.skip}</raftkv.skip.course>
+    <raftkv.skip.manual>${raftkv.skip}</raftkv.skip.manual>
     <!-- -DskipTests skips the integration tests too, which failsafe by itself knows only as -DskipITs. -->
-    <skipTests>false</skipTests>
+    <skipTests>${raftkv.skip.product}</skipTests>
 
     <!--
       JDK 24 and later warn when Netty, protobuf or RocksDB use native code and sun.misc.Unsafe. The second flag is

@@ -15,6 +15,7 @@
   <description>Fault injection, histories, checkers and reports: in simulation, and on real processes.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.tester}</skipTests>
     <raftkv.module>io.raftkv.jepsen</raftkv.module>
     <raftkv.test.order>reversealphabetical</raftkv.test.order>
     <!-- Each test runs a cluster of its own. With more at a time, the servers are too slow to be tested. -->
@@ -157,6 +158,18 @@
             <configuration>
               <sources>
                 <source>course/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- So that an IDE can navigate and debug the one-file Raft. It does not belong in the jar. -->
+            <id>one-file-raft</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>examples/java</source>
               </sources>
             </configuration>
           </execution>

@@ -11,11 +11,17 @@ permissions:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
+        stages: [quick skipped, product]
         java: [21, 25]
+        include:
+          - { stages: lint, java: 25 }
+          - { stages: tester, java: 25 }
+          - { stages: course, java: 25 }
+          - { stages: manual, java: 25 }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
@@ -24,11 +30,11 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - uses: ./.github/actions/tools
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stages }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports-${{ matrix.java }}
+          name: test-reports-${{ strategy.job-index }}
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports

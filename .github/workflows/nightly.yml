@@ -9,6 +9,31 @@ permissions:
   contents: read
 
 jobs:
+  newest:
+    runs-on: ${{ matrix.image }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        # ubuntu-latest follows a new release only after months.
+        image: [ubuntu-latest, ubuntu-26.04]
+    steps:
+      - uses: actions/checkout@v7
+      - id: jdk
+        run: |
+          version=$(curl -fsS https://api.adoptium.net/v3/info/available_releases | jq -e .most_recent_feature_release)
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: ${{ steps.jdk.outputs.version }}
+          cache: maven
+      - run: .ci/readme
+      # These depend on the JVM's internals and on the system's programs.
+      - run: sudo apt-get update && sudo apt-get install -y faketime
+      - run: jepsen-lite/bin/jepsen-lite run --sequence library,clients,operator,connections
+      - run: jepsen-lite/bin/jepsen-lite run --world process --workload register --nemesis clock-jump --clocks faketime
+
   explorer:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -84,6 +109,10 @@ jobs:
   upgrade:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        from: [34057d1, 448c3a37]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -98,7 +127,7 @@ jobs:
       - run: >
           mvn -B verify -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false
           -Dit.test=RollingUpgradeIT -Dfailsafe.failIfNoSpecifiedTests=false
-          -Draftkv.upgrade.from=34057d1
+          -Draftkv.upgrade.from=${{ matrix.from }}
 
   earlier-releases:
     runs-on: ubuntu-24.04

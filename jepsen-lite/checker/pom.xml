@@ -16,6 +16,7 @@
   <description>Histories as Jepsen records them, models of stores, and the checkers that judge a history.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.tester}</skipTests>
     <raftkv.module>io.raftkv.jepsen.checker</raftkv.module>
     <raftkv.class-path.phase>none</raftkv.class-path.phase>
     <raftkv.test.jvms>1</raftkv.test.jvms>

@@ -16,6 +16,7 @@
   <description>A model checker that visits every state of a small cluster of Raft cores.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.tester}</skipTests>
     <raftkv.module>io.raftkv.jepsen.explore</raftkv.module>
     <raftkv.class-path.phase>none</raftkv.class-path.phase>
     <raftkv.test.jvms>1</raftkv.test.jvms>

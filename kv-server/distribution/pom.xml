@@ -16,6 +16,7 @@
   <description>target/raft-kv-VERSION.tar.gz: all programs, for machines with a Java runtime.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.manual}</skipTests>
     <root>${project.basedir}/../..</root>
     <!-- The site to ship, which raft-core/bin/manual builds and names. By default there is none, so Maven needs no Python. -->
     <raftkv.manual>${project.build.directory}/no-manual</raftkv.manual>

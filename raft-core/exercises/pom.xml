@@ -15,6 +15,7 @@
   <description>Exercises that are cut out of the Raft core, and their judge.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.course}</skipTests>
     <raftkv.module>io.raftkv.raft.exercise</raftkv.module>
     <!-- Not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -59,7 +60,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-tree</artifactId>
-      <version>9.9.1</version>
+      <version>9.11.1</version>
     </dependency>
     <!-- The judge runs the rules' tests. -->
     <dependency>

@@ -15,6 +15,7 @@
   <description>A page on which the reader steps through the Raft core, compiled to JavaScript.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.course}</skipTests>
     <raftkv.module>io.raftkv.raft.explorer</raftkv.module>
     <teavm.version>0.16.0</teavm.version>
     <!-- Not a library. -->

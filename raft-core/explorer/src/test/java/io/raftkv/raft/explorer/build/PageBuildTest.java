@@ -9,17 +9,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * The core can be compiled for browsers, with all mistakes. {@code .ci/run} runs these tests, and the archive then reuses the
  * compiled core.
  */
-@EnabledIfSystemProperty(
-        named = "raftkv.explorer.build",
-        matches = "true",
-        disabledReason = "takes 20 s of a processor")
+@Tag("slow")
 class PageBuildTest {
 
     private final PageBuild build = new PageBuild(Path.of(""));

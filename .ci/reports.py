@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""Reads the reports of Surefire and Failsafe below some directories.
+
+usage: reports.py slowest DIR...     prints the 20 slowest classes, and the number of tests
+       reports.py skipped DIR...     prints the classes with skipped tests, separated by commas
+       reports.py complete DIR...    fails if a test was skipped in all reports, or if none has run
+"""
+
+import re
+import sys
+from pathlib import Path
+from xml.etree import ElementTree
+
+# The reasons for a skip that do not mean that this machine lacks something.
+INTENDED = re.compile(
+    r"System property \[raftkv\.|runs every night|needs PIT's report|Disabled on operating system|the machine kept a node waiting"
+)
+
+
+def skipped(suites: list[ElementTree.Element]) -> dict[tuple[str, str], str]:
+    """The class and the name of each test that has run nowhere, with the reason."""
+    reasons = {}
+    has_run = set()
+    for case in (case for suite in suites for case in suite.iter("testcase")):
+        test = (case.get("classname", ""), case.get("name", ""))
+        skip = case.find("skipped")
+        if skip is None:
+            has_run |= {test, (test[0], "")}  # a whole class is skipped without a name
+        else:
+            reasons[test] = (skip.get("message") or skip.text or "no reason").strip().partition("\n")[0]
+    return {test: reason for test, reason in reasons.items() if test not in has_run and not INTENDED.search(reason)}
+
+
+def seconds(suite: ElementTree.Element) -> float:
+    return float(suite.get("time", "0").replace(",", ""))
+
+
+def main(command: str, directories: list[str]) -> int:
+    suites = [ElementTree.parse(file).getroot() for directory in directories for file in Path(directory).rglob("TEST-*.xml")]
+    run = [case for suite in suites for case in suite.iter("testcase") if case.find("skipped") is None]
+    if command == "slowest":
+        for suite in sorted(suites, key=seconds, reverse=True)[:20]:
+            print(f"{seconds(suite):6.0f} s  {suite.get('name')}")
+        failed = sum(case.find("failure") is not None or case.find("error") is not None for case in run)
+        if run:
+            print(f"{len(run) - failed} passed, {failed} failed")
+        return 0
+    missing = skipped(suites)
+    if command == "skipped":
+        print(",".join(sorted({test_class.partition("$")[0] for test_class, _ in missing})))
+        return 0
+    for (test_class, name), reason in missing.items():
+        print(f"{test_class} {name} was skipped, but must run here: {reason}", file=sys.stderr)
+    if not run:
+        print(f"no test has run, according to the reports in {', '.join(directories)}", file=sys.stderr)
+    return 1 if missing or not run else 0
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3 or sys.argv[1] not in ("slowest", "skipped", "complete"):
+        sys.exit(__doc__)
+    sys.exit(main(sys.argv[1], sys.argv[2:]))
