@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -223,7 +222,9 @@ class LaunchScriptTest {
     @ValueSource(strings = {"dash", "bash --posix", "busybox sh"})
     void launchersWorkInEveryPosixShell(String name) throws Exception {
         shell = List.of(name.split(" "));
-        assumeThat(Stream.of("/bin", "/usr/bin")).anyMatch(bin -> Files.isExecutable(Path.of(bin, shell.getFirst())));
+        assumeThat(System.getenv("PATH").split(":"))
+                .as("needs %s on the PATH", shell.getFirst())
+                .anyMatch(bin -> Files.isExecutable(Path.of(bin, shell.getFirst())));
         writeSources();
         Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
 

@@ -89,7 +89,8 @@ class ReportServerTest {
             }) {
                 assertThat(raw(server, "GET " + path))
                         .as(path)
-                        .startsWith("HTTP/1.1 404")
+                        // JDK 27 itself refuses a path that begins with two slashes.
+                        .containsPattern(path.startsWith("//") ? "^HTTP/1.1 40[04]" : "^HTTP/1.1 404")
                         .doesNotContain("secret");
             }
         }

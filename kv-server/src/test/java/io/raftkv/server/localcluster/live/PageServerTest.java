@@ -77,7 +77,10 @@ class PageServerTest {
                 ownHost() + "Origin: http://other.example\r\n",
                 ownHost() + "Origin: http://127.0.0.1:1\r\n",
                 ownHost() + "Origin: null\r\n")) {
-            assertThat(command(headers, "[\"heal\"]")).as(headers).contains(" 403 ");
+            // JDK 27 itself refuses a request without a host.
+            assertThat(command(headers, "[\"heal\"]"))
+                    .as(headers)
+                    .containsPattern(headers.isEmpty() ? " 40[03] " : " 403 ");
         }
         assertThat(executed).isEmpty();
     }
