@@ -755,6 +755,8 @@
                     <compilerArgs combine.children="append">
                       <!-- A broken link would otherwise show only when a user installs the libraries. -->
                       <arg>-Xdoclint:reference/protected</arg>
+                      <arg>-J-XX:TieredStopAtLevel=1</arg>
+                      <arg>-J-XX:+UseSerialGC</arg>
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

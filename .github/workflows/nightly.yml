@@ -10,13 +10,9 @@ permissions:
 
 jobs:
   newest:
-    runs-on: ${{ matrix.image }}
+    # The newest image. GitHub's default follows a new release only after months.
+    runs-on: ubuntu-26.04
     timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        # ubuntu-latest follows a new release only after months.
-        image: [ubuntu-latest, ubuntu-26.04]
     steps:
       - uses: actions/checkout@v7
       - id: jdk
@@ -33,6 +29,22 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y faketime
       - run: jepsen-lite/bin/jepsen-lite run --sequence library,clients,operator,connections
       - run: jepsen-lite/bin/jepsen-lite run --world process --workload register --nemesis clock-jump --clocks faketime
+
+  full-length:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The tests that .ci/run shortens.
+      - run: >
+          mvn -B -pl jepsen-lite -am verify -Draftkv.test.full=true -Draftkv.availability.seeds=2000
+          -Dtest=ShrinkerTest,SelfTestsTest -Dsurefire.failIfNoSpecifiedTests=false
+          -Dit.test=SequencesIT,EmbeddedEventsIT,SystemIT -Dfailsafe.failIfNoSpecifiedTests=false
 
   explorer:
     runs-on: ubuntu-24.04

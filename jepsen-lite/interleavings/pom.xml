@@ -16,6 +16,7 @@
   <description>Tests of the classes that threads share, under Lincheck's scheduler, which needs a JVM of its own.</description>
 
   <properties>
+    <skipTests>${raftkv.skip.tester}</skipTests>
     <!-- Only tests. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

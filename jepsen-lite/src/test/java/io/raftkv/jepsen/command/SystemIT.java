@@ -35,6 +35,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,6 +208,7 @@ class SystemIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "raftkv.test.full", matches = "true", disabledReason = "waits for the time limit")
     void aSystemWhoseCasNeverSucceedsIsNotGood() throws IOException {
         Path file = system(CLIENT, "");
         Path server = directory.resolve("server.py");
@@ -446,6 +448,7 @@ class SystemIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "raftkv.test.full", matches = "true", disabledReason = "waits for the time limit")
     void aSystemThatIsRightOnceAndThenRefusesAllReadsHasNotRecovered() throws IOException {
         Path file = system(CLIENT, "");
         Files.writeString(file, Files.readString(file).replace("lin-kv", "g-counter"));

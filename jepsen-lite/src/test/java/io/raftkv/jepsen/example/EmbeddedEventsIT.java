@@ -21,8 +21,13 @@ import org.junit.jupiter.api.Test;
 class EmbeddedEventsIT extends ExampleProject {
     private static final int EVENT_BYTES = 64 << 10;
 
-    /** By default just enough that each server has compacted its log, so that a new one needs a checkpoint. */
-    private static final int EVENTS = Integer.getInteger("raftkv.example.mebibytes", 640) * ((1 << 20) / EVENT_BYTES);
+    /** Just enough that each server has compacted its log. With less, a new server gets the first checkpoint and the log. */
+    private static final int COMPACTED_MEBIBYTES = 640;
+
+    private static final int MEBIBYTES = Integer.getInteger(
+            "raftkv.example.mebibytes", Boolean.getBoolean("raftkv.test.full") ? COMPACTED_MEBIBYTES : 16);
+
+    private static final int EVENTS = MEBIBYTES * ((1 << 20) / EVENT_BYTES);
 
     EmbeddedEventsIT() {
         super("example-on-disk", "Events", "large-states.md", 120, 3);
@@ -42,7 +47,9 @@ class EmbeddedEventsIT extends ExampleProject {
             }
             requireStatusAsOnPage(commands.remove(), "voters [1, 2, 3], leader ");
             String[] append = commands.remove();
-            int all = Math.max(Integer.parseInt(append[1]), EVENTS + 1_000);
+            int all = MEBIBYTES < COMPACTED_MEBIBYTES
+                    ? 4 * EVENTS
+                    : Math.max(Integer.parseInt(append[1]), EVENTS + 1_000);
             append[1] = String.valueOf(all);
             Process client = run("client", 1, append);
             await().atMost(TIMEOUT.multipliedBy(6))
@@ -52,7 +59,9 @@ class EmbeddedEventsIT extends ExampleProject {
             assertThat(client.waitFor()).isZero();
             servers.put(killed, start(killed));
 
-            await().atMost(TIMEOUT).until(() -> observer.status().join().firstLogIndex() > 2);
+            if (MEBIBYTES >= COMPACTED_MEBIBYTES) {
+                await().atMost(TIMEOUT).until(() -> observer.status().join().firstLogIndex() > 2);
+            }
             servers.put(4L, run("server-4", 1, commands.remove()));
             awaitVoters(SERVERS);
             requireStatusAsOnPage(commands.remove(), "voters [1, 2, 3, 4], leader ");

@@ -28,11 +28,11 @@ class PlantedMistakesTest {
     /** The servers without a mistake, by how they are set up: making them once is much faster. */
     private static final Map<List<Replacement>, MutatedBuild> CONTROLS = new ConcurrentHashMap<>();
 
-    /** A quarter in the profile "slow", chosen by name so that a new one displaces no other. All at night, with longer runs. */
+    /** An eighth in the profile "slow", chosen by name so that a new one displaces no other. All at night, with longer runs. */
     static final List<Mutant> FOUND = Trial.AT_NIGHT
             ? Mutants.FOUND
             : Mutants.FOUND.stream()
-                    .filter(mutant -> mutant.name().hashCode() % 4 == 0)
+                    .filter(mutant -> mutant.name().hashCode() % 8 == 0)
                     .toList();
 
     static final List<Mutant> OF_KEYSPACES = Trial.AT_NIGHT ? KeyspaceMistakes.ALL : KeyspaceMistakes.ALL.subList(0, 1);

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @Tag("slow")
 class ShrinkerTest {
@@ -30,6 +31,7 @@ class ShrinkerTest {
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
 
     @Test
+    @EnabledIfSystemProperty(named = "raftkv.test.full", matches = "true")
     void staleReadNeedsOneFaultAndAWriteAndARead() {
         Shrunk shrunk = shrink(TestSpec.of("register", "partition-one+clock-drift", 3), PlantedMistakes.LOCAL_READS);
 
@@ -39,6 +41,7 @@ class ShrinkerTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "raftkv.test.full", matches = "true")
     void writeThatIsAcknowledgedTooEarlyIsOneOperation() {
         Shrunk shrunk = shrink(TestSpec.of("set", "partition-one+kill", 3), PlantedMistakes.EARLY_ACKNOWLEDGEMENT);
 

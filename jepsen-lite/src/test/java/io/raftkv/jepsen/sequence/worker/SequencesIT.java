@@ -47,7 +47,8 @@ class SequencesIT {
         "BOOTSTRAP, 25",
         "LIBRARY_BOOTSTRAP, 25"
     })
-    void theProductPassesEachKindOfSequence(SequenceKind kind, int seeds) {
+    void theProductPassesEachKindOfSequence(SequenceKind kind, int seedsAtNight) {
+        int seeds = Boolean.getBoolean("raftkv.test.full") ? seedsAtNight : Math.ceilDiv(seedsAtNight, 5);
         for (long seed = 1; seed <= seeds; seed++) {
             var world = new SequenceWorld(Plan.of(kind.test(seed)), worker, line -> {});
             var result = Runner.run(world);
