@@ -157,7 +157,7 @@
                   <includes>
                     <include>io/raftkv/raft/core/*.java</include>
                   </includes>
-                  <!-- These need other libraries, or examine the project's own text instead of what a core does. -->
+                  <!-- These need other libraries, examine the project's own text, or test what no exercise asks for. -->
                   <excludes>
                     <exclude>**/ConfigurationTest.java</exclude>
                     <exclude>**/CoreSchedulePropertyTest.java</exclude>
@@ -169,6 +169,8 @@
                     <exclude>**/ReadableStateTest.java</exclude>
                     <exclude>**/RulesTest.java</exclude>
                     <exclude>**/ScheduledCluster.java</exclude>
+                    <exclude>**/SilentDiskTest.java</exclude>
+                    <exclude>**/UnreachableLeaderTest.java</exclude>
                   </excludes>
                 </resource>
               </resources>

@@ -173,6 +173,7 @@ function recordedTitle(input, id, message) {
             : `${nameOf(id)} receives from ${nameOf(message.from)}: ${fullName(message)}`;
     }
     switch (input?.kind) {
+        case "Input.LeaderUnreachable": return `${nameOf(id)} cannot connect to the leader`;
         case "Input.Tick": return `The timer of ${nameOf(id)} runs out`;
         case "Input.Proposed": return `A client sends ${nameOf(id)} ${input.proposals.map(proposal => shortText(proposal.payload)).join(", ")}`;
         case "Input.ReadRequested": return `A client of ${nameOf(id)} wants to read`;

@@ -134,10 +134,7 @@ final class ConsensusMistakes {
                     "a leader that hears from no majority goes on as long as its own disk works",
                     Trial.DRAWN,
                     1,
-                    ofCore(
-                            "core.CheckQuorum",
-                            "Math.min(majorityHeard, diskHeard)",
-                            "Math.max(majorityHeard, diskHeard)")),
+                    ofCore("core.CheckQuorum", "quorumDeadline = majorityHeard +", "quorumDeadline = now +")),
             // A follower receives no more entries until the leader changes. The leader was restarted and reads old
             // entries from its disk for that follower, which rejects an earlier message in the meantime.
             Mutant.of(

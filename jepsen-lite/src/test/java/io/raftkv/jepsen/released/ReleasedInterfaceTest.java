@@ -29,6 +29,10 @@ class ReleasedInterfaceTest {
     private static final Path RELEASES = Path.of("src", "test", "resources", "released");
     private static final String RECORD = "raftkv.released.record";
 
+    /** New subtypes of sealed types. Each must be in {@code kv-server/docs/upgrade.md}. */
+    private static final List<String> ANNOUNCED =
+            List.of("io.raftkv.raft.core.Input: newly permits Input$LeaderUnreachable");
+
     /** The compared interfaces, each with its current offer. */
     enum Kind {
         RAFT_CORE(() -> PublicClasses.of(RaftNode.class)),
@@ -65,7 +69,7 @@ class ReleasedInterfaceTest {
                         var released = Offer.parse(Files.readAllLines(kind.file(earlier)));
                         assertThat(released.brokenBy(today))
                                 .as("programs written for release " + earlier + " rely on these")
-                                .isEmpty();
+                                .isSubsetOf(ANNOUNCED);
                     });
         }
     }

@@ -74,6 +74,27 @@ final class Follower implements Role {
         return raft.mayStand() ? raft.campaign() : becomeFollower(raft);
     }
 
+    /**
+     * Starts a pre-vote without waiting for the election timeout (not in P or D). Followers that still reach the leader refuse it, so a
+     * wrong hint deposes nobody. The hint is ignored without pre-vote, and if a lease relies on {@code trustUntil} (D 6.4.1).
+     */
+    @Override
+    public Role onLeaderUnreachable(Raft raft) {
+        boolean hasPreVote = raft.config().elections() == RaftConfig.Elections.WITH_PRE_VOTE;
+        boolean hasLeases = raft.config().readPolicy() instanceof ReadPolicy.Lease;
+        if (leader == 0 || !hasPreVote || hasLeases || !raft.mayStand()) {
+            return this;
+        }
+        raft.fired(Rule.SUSPECT_LEADER);
+        if (raft.handicapNanos() == 0) {
+            return raft.campaign();
+        }
+        // Servers with a higher priority ask first, and get this server's vote.
+        trustUntil = TRUSTS_NOBODY;
+        electionDeadline = Math.min(electionDeadline, raft.now() + raft.handicapNanos());
+        return this;
+    }
+
     @Override
     public Role onTimeoutNow(Raft raft) {
         return raft.takeOver();

@@ -11,6 +11,12 @@ public sealed interface Input {
     /** Time has passed, and {@link Raft#nextDeadline()} may have been reached. */
     record Tick() implements Input {}
 
+    /**
+     * The connection to the leader broke, and a new one was refused. This is only a hint that the leader has died, because a
+     * firewall looks the same. It is safe at any moment.
+     */
+    record LeaderUnreachable() implements Input {}
+
     /** Clients of this server propose commands. */
     record Proposed(List<Proposal> proposals) implements Input {}
 

@@ -78,9 +78,10 @@ final class Leader implements Role {
 
     @Override
     public Role onTick(Raft raft) {
-        if (!quorum.holds(peers, disk, raft)) {
+        if (!quorum.holds(peers, raft)) {
             return becomeFollower(raft);
         }
+        checkOwnDisk(raft);
         transfer.tick(raft);
         if (raft.now() >= heartbeatDeadline) {
             raft.fired(Rule.HEARTBEAT);
@@ -89,6 +90,32 @@ final class Leader implements Role {
             peers.all().forEach(peer -> peer.sendHeartbeat(this, raft));
         }
         return this;
+    }
+
+    /**
+     * A leader whose disk is silent can apply nothing, so it hands over, but only to a voter that does better, and only if
+     * the others are a majority. If all disks are slow, an election would only add to the delay.
+     */
+    private void checkOwnDisk(Raft raft) {
+        long silence = raft.now() - disk.silentSince(raft.now());
+        if (silence < raft.electionTimeoutNanos() || transfer.isUnderWay()) {
+            return;
+        }
+        disk.askAgain();
+        long successor = peers.furthestVoter(raft);
+        if (successor == 0
+                || !raft.configuration().isMajority(server -> server != self && peers.isAlive(server, raft))) {
+            return;
+        }
+        // One faster voter is enough: the others may first need old entries from the silent disk.
+        if (disk.isOvertaken(matchIndex(successor), raft.now())) {
+            raft.fired(Rule.LOSE_DISK);
+            transfer.requested(successor, this, raft);
+        } else if (matchIndex(successor) == raft.log().lastIndex()) {
+            append(
+                    LogEntry.noOp(raft.log().lastIndex() + 1, raft.currentTerm()),
+                    raft); // to see how fast the others are
+        }
     }
 
     // Commands.
@@ -304,12 +331,11 @@ final class Leader implements Role {
     }
 
     /**
-     * Steps down. There are four reasons:
+     * Steps down. There are three reasons:
      *
      * <ol>
      *   <li>a message has a higher term, which is also how a leadership transfer ends ({@link Raft#receive});
      *   <li>no majority has answered for an election timeout ({@link CheckQuorum#holds});
-     *   <li>its own disk has not answered for that long ({@link CheckQuorum#holds});
      *   <li>a configuration in which it has no vote is committed ({@link MembershipChanges#advance}).
      * </ol>
      */

@@ -23,6 +23,7 @@ final class OwnDisk {
     private long newBytes;
 
     private long unacknowledgedBytes;
+    private boolean asksAgain;
 
     long matchIndex() {
         return matchIndex;
@@ -40,14 +41,28 @@ final class OwnDisk {
         return underWay.isEmpty() ? now : Math.max(underWay.getFirst().begun(), lastAnswer);
     }
 
+    /**
+     * Whether a server with {@code otherMatchIndex} has stored a batch that began in the last quarter of this disk's silence, and so is
+     * at least four times as fast. A smaller difference proves nothing, because some writes need several fsyncs.
+     */
+    boolean isOvertaken(long otherMatchIndex, long now) {
+        long lastQuarter = now - (now - silentSince(now)) / 4;
+        return underWay.stream().anyMatch(batch -> batch.begun() > lastQuarter && batch.lastIndex() <= otherMatchIndex);
+    }
+
+    /** An acknowledgement is a message, and no rule relies on a message to arrive. */
+    void askAgain() {
+        asksAgain = true;
+    }
+
     void append(LogEntry entry) {
         newBytes += entry.sizeInBytes();
         unacknowledgedBytes += entry.sizeInBytes();
     }
 
     /**
-     * Makes a batch of the entries appended since the last call. Returns whether there were any; the disk acknowledges
-     * them together.
+     * Makes a batch of the entries appended since the last call. Returns whether the disk must be asked to acknowledge
+     * the log.
      */
     boolean endBatch(long lastIndex, long now) {
         boolean anything = newBytes > 0;
@@ -55,7 +70,9 @@ final class OwnDisk {
             underWay.addLast(new Batch(lastIndex, newBytes, now));
             newBytes = 0;
         }
-        return anything;
+        boolean wantsAnswer = anything || asksAgain;
+        asksAgain = false;
+        return wantsAnswer;
     }
 
     void acknowledge(long newMatchIndex, long now) {

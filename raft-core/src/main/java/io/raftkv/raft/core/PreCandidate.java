@@ -38,6 +38,12 @@ final class PreCandidate implements Role {
         return raft.now() < electionDeadline ? this : start(raft);
     }
 
+    /** Asks again, because the others may have noticed the loss of the leader since they refused. */
+    @Override
+    public Role onLeaderUnreachable(Raft raft) {
+        return start(raft);
+    }
+
     /** If a majority would vote for this server: starts the election. */
     @Override
     public Role onPreVoteResponse(PreVoteResponse response, Raft raft) {

@@ -83,6 +83,7 @@ public final class Raft {
         switch (input) {
             case Input.MessageReceived received -> receive(received.message());
             case Input.Tick tick -> role = role.onTick(this);
+            case Input.LeaderUnreachable hint -> role = role.onLeaderUnreachable(this);
             case Input.Proposed proposed -> Forwarding.propose(proposed.proposals(), this);
             case Input.ReadRequested read -> Forwarding.read(read.readId(), this);
             case Input.MembershipChangeRequested wanted -> Forwarding.change(wanted.number(), wanted.change(), this);
@@ -256,8 +257,12 @@ public final class Raft {
     /** A random time, so that split votes are rare (P 5.2): in one to two election timeouts, or later by priority. */
     long newElectionDeadline() {
         long timeout = electionTimeoutNanos();
-        long handicap = timeout * (RaftConfig.HIGHEST_PRIORITY - config.priority()) / RaftConfig.HIGHEST_PRIORITY;
-        return now + timeout + random.nextLong(timeout) + handicap;
+        return now + timeout + random.nextLong(timeout) + handicapNanos();
+    }
+
+    /** How much longer this server waits before an election than one of the highest priority. */
+    long handicapNanos() {
+        return electionTimeoutNanos() * (RaftConfig.HIGHEST_PRIORITY - config.priority()) / RaftConfig.HIGHEST_PRIORITY;
     }
 
     // The log.

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
  * @param configuration the cluster's first configuration, the same on every server that forms the cluster;
  *     {@link Configuration#NONE} on a server that will be added to an existing cluster. As soon as the log has entries,
  *     the configuration in the log counts instead
- * @param electionTimeout the shortest time that a follower waits for its leader. The actual time is random, between one
+ * @param electionTimeout the shortest time that a follower waits for a silent leader. The actual time is random, between one
  *     and two election timeouts (P 5.2), or up to three with a low {@code priority}. A leader that has not heard from a
- *     majority for one election timeout steps down (D 6.2)
+ *     majority for one election timeout steps down (D 6.2); after failed elections, it waits longer for the first answers
  * @param heartbeatInterval the longest time between two messages of a leader to a follower; at most half of {@code
  *     electionTimeout}
  * @param windows limits for entries in flight and in memory

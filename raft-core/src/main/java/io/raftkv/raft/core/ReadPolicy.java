@@ -15,7 +15,8 @@ public sealed interface ReadPolicy {
      * more than stated here. Without a valid lease the leader asks a majority.
      *
      * <p>All servers must have this policy, or a restarted follower would not protect a leader that it has forgotten.
-     * They need the same election timeout, because the leader computes its lease from its own.
+     * They need the same election timeout, because the leader computes its lease from its own. Replacing a dead
+     * leader then always takes that timeout, because {@link Input.LeaderUnreachable} must not cut the lease short.
      *
      * @param maxClockDrift the largest deviation of any server's monotonic clock from real time, as a share from 0 to
      *     0.5: 0.01 is 1 %. The clock of a suspended server counts as standing still

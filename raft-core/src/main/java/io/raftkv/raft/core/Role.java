@@ -36,6 +36,11 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     /** The time of {@link #deadline} has come. */
     Role onTick(Raft raft);
 
+    /** The leader may have died. */
+    default Role onLeaderUnreachable(Raft raft) {
+        return this;
+    }
+
     /** If AppendEntries RPC received from new leader: convert to follower (P Figure 2, rules for candidates). */
     default Role onAppendEntries(AppendEntries request, Raft raft) {
         raft.fired(Rule.FOLLOW_NEW_LEADER);

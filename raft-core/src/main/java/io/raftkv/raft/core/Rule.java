@@ -11,6 +11,10 @@ public enum Rule {
     RESET_ELECTION_TIMER("P 5.2", "Follower.hearFrom", "the leader is alive: reset the election timer"),
     ELECTION_TIMEOUT(
             "P 5.2", "Follower.onTick", "no message from a leader for an election timeout: look for a new leader"),
+    SUSPECT_LEADER(
+            "D 9.6, extended",
+            "Follower.onLeaderUnreachable",
+            "the leader refuses connections: do not wait for the election timeout"),
     ASK_BEFORE_ELECTION(
             "D 9.6, pre-vote", "PreCandidate.start", "ask whether an election could be won, without starting a term"),
     PROMISE_VOTE(
@@ -34,9 +38,9 @@ public enum Rule {
     LOSE_QUORUM(
             "D 6.2, check-quorum", "CheckQuorum.holds", "no answer from a majority for an election timeout: step down"),
     LOSE_DISK(
-            "D 6.2, check-quorum",
-            "CheckQuorum.holds",
-            "no answer from its own disk for an election timeout: step down"),
+            "D 6.2, extended",
+            "Leader.checkOwnDisk",
+            "its own disk is silent, and another voter's is faster: transfer the leadership"),
 
     // Replication.
     APPEND_COMMAND("P Figure 2, leaders", "Leader.appendOrRefuse", "command from a client: append it to the log"),

@@ -106,6 +106,7 @@ public final class RaftHost implements AutoCloseable {
         host.shared.groupCommit().start();
         host.shared.heartbeats().loop().start();
         transport.onFreight(host::receive);
+        transport.onSuspect(peer -> host.handles.values().forEach(handle -> handle.suspect(peer)));
         transport.beforeOwnMessage(host.shared.heartbeats()::joinOtherTraffic);
         return host;
     }

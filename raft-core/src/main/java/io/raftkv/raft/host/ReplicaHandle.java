@@ -119,6 +119,15 @@ final class ReplicaHandle implements Host, Transport {
         nonMembers.put(server, host);
     }
 
+    /** A host refuses connections. */
+    void suspect(long host) {
+        members.forEach((server, itsHost) -> {
+            if (itsHost == host) {
+                receiver.suspect(server);
+            }
+        });
+    }
+
     void heartbeatsChanged(long host) {
         var node = guest;
         if (node != null && hostsOfPeers.contains(host)) {

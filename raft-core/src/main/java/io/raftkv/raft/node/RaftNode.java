@@ -18,6 +18,7 @@ import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -287,6 +288,14 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public String diskShortage() {
         return pipeline.diskShortage();
+    }
+
+    /**
+     * For how long this server's disk has kept it from applying entries that the others have committed; zero if it keeps up, or if
+     * their disks are as slow. Requests to this server wait meanwhile, so send them to another one.
+     */
+    public Duration diskStall() {
+        return pipeline.diskStall();
     }
 
     /**

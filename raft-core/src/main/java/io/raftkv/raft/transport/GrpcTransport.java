@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,8 @@ public final class GrpcTransport implements SharedTransport {
     private final PeerTable peers;
     private final FreightCodec codec;
     private volatile @Nullable Consumer<Freight> freightReceiver;
+    private volatile Receiver ownReceiver = Receiver.NONE;
+    private volatile LongConsumer suspectListener = host -> {};
     private volatile Runnable ownMessageListener = () -> {};
     private final List<Server> servers = new ArrayList<>();
     private volatile @Nullable IncomingStreams streams;
@@ -76,7 +79,8 @@ public final class GrpcTransport implements SharedTransport {
                 tls,
                 hosts,
                 new LogLimiter(System::nanoTime),
-                new AtomicReference<>(Introductions.NONE));
+                new AtomicReference<>(Introductions.NONE),
+                this::suspect);
         peers = new PeerTable(context);
         codec = new FreightCodec(context.envelopes());
     }
@@ -112,6 +116,7 @@ public final class GrpcTransport implements SharedTransport {
 
     @Override
     public void start(Receiver receiver, Introductions introductions) {
+        ownReceiver = receiver;
         context.introductions().set(introductions);
         var incoming = new IncomingStreams(context, peers, receiver, () -> freightReceiver);
         streams = incoming;
@@ -166,6 +171,16 @@ public final class GrpcTransport implements SharedTransport {
     @Override
     public void onFreight(Consumer<Freight> receiver) {
         freightReceiver = receiver;
+    }
+
+    @Override
+    public void onSuspect(LongConsumer listener) {
+        suspectListener = listener;
+    }
+
+    private void suspect(long peer) {
+        ownReceiver.suspect(peer);
+        suspectListener.accept(peer);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.util.concurrent.Future;
 import io.raftkv.common.Backoff;
 import io.raftkv.raft.transport.PeerMeters.DropReason;
 import io.raftkv.raft.transport.proto.RaftProto;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -46,6 +47,12 @@ final class PeerLink {
 
     /** How long a replaced stream stays open for messages that are still on their way. */
     private static final long REPLACED_STREAM_MILLIS = 1_000;
+
+    /**
+     * The pauses before the first attempts after a lasting connection broke, which find out whether the peer has died. There are several,
+     * because a dying process may close its port last, and its last messages may arrive after the first refusal.
+     */
+    private static final List<Long> PROBE_PAUSES_MILLIS = List.of(0L, 5L, 20L, 50L);
 
     /**
      * What the lanes to one peer share.
@@ -97,6 +104,12 @@ final class PeerLink {
     private State state = new Idle();
     private String attemptAddress = "";
     private int attempts;
+
+    /** How many more refusals are reported. Behind a firewall, they would never end. */
+    private int hintsLeft;
+
+    /** How many of {@link #PROBE_PAUSES_MILLIS} are used up. */
+    private int probes = PROBE_PAUSES_MILLIS.size();
     /** The remaining addresses of the name for the current attempt. */
     private final Deque<InetSocketAddress> untried = new ArrayDeque<>();
 
@@ -271,6 +284,8 @@ final class PeerLink {
         stream = welcomed;
         streamAddress = attemptAddress;
         connected = true;
+        hintsLeft = 0;
+        probes = PROBE_PAUSES_MILLIS.size();
         connectedSince = System.nanoTime();
         meters.connected();
         linkLog.reached(streamAddress);
@@ -299,6 +314,7 @@ final class PeerLink {
     private void lost(Status reason) {
         stream = null;
         connected = false;
+        hintsLeft = lane == Lane.CONSENSUS ? PROBE_PAUSES_MILLIS.size() : 0;
         dropQueued();
         // The peer ends this stream when it has accepted the one that replaces it.
         if (!(state instanceof Opening) || reason.getCode() != Status.Code.ABORTED) {
@@ -307,6 +323,7 @@ final class PeerLink {
         // If a peer accepts a stream and ends it at once, the delay must keep growing.
         if (System.nanoTime() - connectedSince > context.config().maxBackoff().toNanos()) {
             backoff.reset();
+            probes = lane == Lane.CONSENSUS ? 0 : probes;
         }
         if (state instanceof Idle && !addresses.isEmpty()) {
             attempts--; // the address that has worked comes first; another may be a former one, which never answers
@@ -321,7 +338,12 @@ final class PeerLink {
         } else if (reason.getCode() == IncomingStreams.REMOVED) {
             context.currentIntroductions().refusedAsRemoved(peer);
         }
+        if (hintsLeft > 0 && reason.getCause() instanceof ConnectException) {
+            hintsLeft--;
+            context.suspects().accept(peer);
+        }
         if (untried.isEmpty()) {
+            probes += isProbing() ? 1 : 0;
             context.currentIntroductions().unreachable(peer);
             connectLater();
         } else {
@@ -329,8 +351,13 @@ final class PeerLink {
         }
     }
 
+    private boolean isProbing() {
+        return probes < PROBE_PAUSES_MILLIS.size();
+    }
+
     private void connectLater() {
-        state = new Waiting(loop.schedule(this::connect, backoff.nextNanos(), TimeUnit.NANOSECONDS));
+        long nanos = isProbing() ? TimeUnit.MILLISECONDS.toNanos(PROBE_PAUSES_MILLIS.get(probes)) : backoff.nextNanos();
+        state = new Waiting(loop.schedule(this::connect, nanos, TimeUnit.NANOSECONDS));
     }
 
     private void drain() {

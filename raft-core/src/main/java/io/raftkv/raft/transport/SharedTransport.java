@@ -1,6 +1,7 @@
 package io.raftkv.raft.transport;
 
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * A transport whose connections also carry the messages of other groups. The servers of its own group are the hosts of
@@ -22,6 +23,13 @@ public interface SharedTransport extends Transport {
      * @param listener called by any thread; must not block
      */
     default void beforeOwnMessage(Runnable listener) {}
+
+    /**
+     * Sets who is told of a host that refuses connections; see {@link Transport.Receiver#suspect}.
+     *
+     * @param listener called by any thread; must not block
+     */
+    default void onSuspect(LongConsumer listener) {}
 
     /** The id of the transport's own group, which no other group can have; 0 if it needs none. */
     default long ownGroup() {

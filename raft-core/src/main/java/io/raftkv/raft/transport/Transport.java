@@ -31,6 +31,12 @@ public interface Transport extends AutoCloseable {
 
         /** Handles a snapshot message. */
         void receive(SnapshotPart part);
+
+        /**
+         * The connection to a peer broke, and a new one was refused, so its process has probably ended. If the peer leads, it is replaced
+         * sooner. A transport need not call this, and may be wrong.
+         */
+        default void suspect(long peer) {}
     }
 
     /**

@@ -8,6 +8,7 @@ import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts looks up the addresses of peers
  * @param logLimiter decides whether a problem is logged
  * @param introductions what this server tells and remembers when a peer connects; set at the start
+ * @param suspects is told of peers that refuse connections
  */
 record TransportContext(
         GrpcTransportConfig config,
@@ -30,7 +32,8 @@ record TransportContext(
         @Nullable TlsContexts tls,
         HostLookup hosts,
         LogLimiter logLimiter,
-        AtomicReference<Transport.Introductions> introductions) {
+        AtomicReference<Transport.Introductions> introductions,
+        LongConsumer suspects) {
 
     /**
      * Bytes that a peer may send before this server has read them. The window holds several full AppendEntries, so the

@@ -102,11 +102,14 @@ class RulesTest {
             }
             case FOLLOW_NEW_LEADER -> candidate().receive(heartbeat(1, 0));
             case LOSE_QUORUM -> Solo.leader().pass(Solo.ELECTION_TIMEOUT);
+            case SUSPECT_LEADER -> Solo.follower(1).give(new Input.LeaderUnreachable());
             case LOSE_DISK -> {
                 Solo solo = Solo.leader();
                 solo.pass(Duration.ofMillis(900));
-                solo.acknowledge(2, 1);
-                yield solo.pass(Duration.ofMillis(200));
+                solo.propose();
+                solo.acknowledge(2, 2);
+                solo.acknowledge(3, 2);
+                yield solo.pass(Duration.ofMillis(100));
             }
 
             case APPEND_COMMAND -> Solo.leader().propose();

@@ -17,7 +17,7 @@ final class Solo {
     private final Raft raft;
     private long now;
 
-    private Solo(int size, UnaryOperator<RaftConfig> adjust, PersistentState state) {
+    Solo(int size, UnaryOperator<RaftConfig> adjust, PersistentState state) {
         var configuration =
                 Configuration.of(LongStream.rangeClosed(1, size).boxed().toList());
         raft = new Raft(adjust.apply(RaftConfig.of(1, configuration)), state, new SplittableRandom(1), now);

@@ -64,6 +64,7 @@ class ProposalsAcrossTermsTest {
         var unused = cluster.node(leader).transferLeadership(follower(1));
         simulation.runUntil(answers.getFirst()::isDone, TIMEOUT);
 
+        simulation.runFor(Duration.ofMillis(200)); // until the new leader has heard from the old one
         var back = cluster.node(follower(1)).transferLeadership(leader);
         simulation.runUntil(back::isDone, TIMEOUT);
         cluster.network().release();

@@ -79,7 +79,7 @@ class RequestOutcomeTest {
     }
 
     @Test
-    void proposalsThatWaitForASuccessorWhichCrashesFailAfterAnElectionTimeout() {
+    void proposalsThatWaitForASuccessorWhichCrashesFailAtTheirTimeout() {
         var node = cluster.node(leader);
         long successor = leader % 3 + 1;
         cluster.kill(successor % 3 + 1);
@@ -90,9 +90,10 @@ class RequestOutcomeTest {
         var unused = node.transferLeadership(successor);
         simulation.runUntil(() -> node.status().leader() == 0, TIMEOUT);
         cluster.kill(successor);
+        simulation.runFor(node.raft().config().electionTimeout().plusMillis(100));
         assertThat(answer).isNotDone();
 
-        simulation.runFor(node.raft().config().electionTimeout().plusMillis(100));
+        simulation.runFor(TIMEOUT);
 
         assertThat(answer.exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
     }

@@ -60,7 +60,8 @@ class ChangingPeersTest {
                 null,
                 HostLookup.SYSTEM,
                 new LogLimiter(System::nanoTime),
-                new AtomicReference<>(Transport.Introductions.NONE));
+                new AtomicReference<>(Transport.Introductions.NONE),
+                peer -> {});
         var peers = new PeerTable(context);
         var streams = new IncomingStreams(context, peers, Transport.Receiver.NONE, () -> null);
         var service = ServerServiceDefinition.builder(SendMethod.RECEIVER.getServiceName())

@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -244,6 +245,22 @@ class GrpcTransportTest {
                 .hasMessageContaining("cannot listen for peers on localhost:"
                         + servers.address(1).getPort())
                 .hasMessageContaining("Address already in use");
+    }
+
+    @Test
+    void peerThatRefusesConnectionsAfterItsOwnBrokeIsSuspected() {
+        try (var pair = new TestServers(2)) {
+            var survivor = pair.start(1);
+            var suspects = new ConcurrentLinkedQueue<Long>();
+            survivor.transport().onSuspect(suspects::add);
+            var dying = pair.start(2);
+            await().atMost(Duration.ofMinutes(1)).until(() -> survivor.isConnectedTo(2));
+            assertThat(suspects).isEmpty();
+
+            dying.transport().close();
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> suspects.contains(2L));
+        }
     }
 
     @Test

@@ -144,9 +144,16 @@ class NodeInterleavingTest {
             leader.changeMembers(MembershipChange.of(new MembershipChange.Step.AddLearner(2, "joining")));
             race.thread(nodes::runDue);
             race.thread(nodes::runDue);
-            race.atEnd(() -> assertThat(joining.status().appliedIndex())
-                    .as("the applied index of %s", joining.status())
-                    .isEqualTo(leader.status().appliedIndex()));
+            race.atEnd(() -> {
+                assertThat(joining.status().appliedIndex())
+                        .as("the index of the snapshot")
+                        .isGreaterThan(1);
+                // A learner acknowledges only what it has applied, so the leader learns of the rest from a heartbeat.
+                nodes.advance(leader.raft().config().heartbeatInterval());
+                assertThat(joining.status().appliedIndex())
+                        .as("the applied index of %s", joining.status())
+                        .isEqualTo(leader.status().appliedIndex());
+            });
         });
     }
 

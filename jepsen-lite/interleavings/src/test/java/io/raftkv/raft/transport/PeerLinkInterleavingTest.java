@@ -37,7 +37,7 @@ class PeerLinkInterleavingTest {
             var loop = new ManualEventLoop();
             var registry = new SimpleMeterRegistry();
             var config = GrpcTransportConfig.of(1, 1, 1, List.of(new InetSocketAddress("127.0.0.1", 0)), Map.of());
-            var context = new TransportContext(config, registry, null, null, null, null, null, null);
+            var context = new TransportContext(config, registry, null, null, null, null, null, null, null);
             var link = new PeerLink(new PeerLink.Route(2, loop, () -> "", context), Lane.values()[0], () -> false);
             markConnected(link);
             var message = new Freight.Heartbeat(1, 2, List.of());

@@ -47,6 +47,9 @@ final class Choices {
     void offer(GlobalState state, LocalState server, ObjLongConsumer<ServerEvent> taker) {
         if (server.isLeader()) {
             offerToLeader(state, server, taker);
+        } else if (bounds.hasLeases()) {
+            // Without leases, a timer may run out at any moment, which leads to the same states as this hint.
+            taker.accept(new ServerEvent.Suspect(), 0);
         }
         if (count(state, COMMAND) < bounds.commands()) {
             int inOpening = bounds.snapshots() > 0 ? 1 : 0;

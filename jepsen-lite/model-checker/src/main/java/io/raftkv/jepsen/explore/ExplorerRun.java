@@ -87,6 +87,7 @@ final class ExplorerRun {
                 }
             }
             case ServerEvent.Timeout() -> act(new Action.Timeout(server));
+            case ServerEvent.Suspect() -> act(new Action.Timeout(server));
             case ServerEvent.Stand(int voter) -> stand(server, voter);
             case ServerEvent.Silence() -> {
                 for (int i = 0;

@@ -21,6 +21,9 @@ sealed interface ServerEvent {
     /** Its timer runs out, and the server with this number answers its pre-vote, or {@link #ALL} do. */
     record Stand(int voter) implements ServerEvent {}
 
+    /** It gets the hint that its leader has died, whether or not that is true. */
+    record Suspect() implements ServerEvent {}
+
     /** It leads, and hears from nobody for an election timeout. */
     record Silence() implements ServerEvent {}
 
@@ -65,6 +68,7 @@ sealed interface ServerEvent {
             case Stand(int voter) ->
                 "sees its timer run out, and " + (voter == ALL ? "every voter" : "server " + voter)
                         + " answers its pre-vote";
+            case Suspect() -> "cannot connect to its leader";
             case Silence() -> "hears from nobody for an election timeout";
             case Propose(int number) -> "is sent command " + number + " by a client";
             case Read(int number) -> "is sent read " + number + " by a client";

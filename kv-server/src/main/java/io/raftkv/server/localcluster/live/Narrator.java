@@ -76,7 +76,8 @@ final class Narrator {
                 "denies " + sender(line) + " its vote: the log of " + sender(line) + " is behind";
             case WIN_ELECTION -> "leads term " + term(line, before) + ": a majority has voted for it";
             case LOSE_QUORUM -> "steps down: no majority for " + timeout();
-            case LOSE_DISK -> "steps down: its disk has not answered for " + timeout();
+            case LOSE_DISK -> "has had no answer from its disk for " + timeout();
+            case SUSPECT_LEADER -> "cannot connect to the leader";
             case LEAVE_CLUSTER -> "steps down: it is no member any more";
             case HIGHER_TERM ->
                 before.get("role").getAsString().equals("LEADER")

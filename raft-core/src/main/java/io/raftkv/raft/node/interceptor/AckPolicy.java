@@ -18,18 +18,24 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the disk has nothing to do, an answer is sent without waking the log writer.
  *   <li>If the disk is busy, a new round is confirmed ahead of the entries, by an answer that acknowledges none. Reads need
  *       to know only that the leader still leads (D 6.4).
+ *   <li>If the disk is slow, heartbeats get such an answer, too. Otherwise the leader would take slow followers for dead ones, and
+ *       step down (D 6.2).
  * </ul>
  *
- * <p>If the disk has finished nothing for half a heartbeat interval, all answers wait for it. So the leader still notices a
- * disk that hangs (D 6.2).
+ * <p>If the disk has finished nothing for 15 s, all answers wait for it, so the leader no longer counts this server as alive.
  */
 public final class AckPolicy {
+
+    private static final long HUNG_NANOS = Duration.ofSeconds(15).toNanos();
 
     private final long quietNanos;
     private final Consumer<Message> network;
 
     private @Nullable Accepted last;
     private long lastAt;
+
+    /** When the last answer left, or the disk had no reason to delay one. */
+    private long answeredAt;
 
     /** When the disk last finished a write, or had none. */
     private long diskHeardAt;
@@ -42,6 +48,7 @@ public final class AckPolicy {
     /** The disk has finished a write, or has none. */
     public void hearDisk(long now) {
         diskHeardAt = now;
+        answeredAt = now;
     }
 
     /**
@@ -61,7 +68,7 @@ public final class AckPolicy {
                 if (isDiskIdle) {
                     network.accept(answer);
                 } else {
-                    confirmRound(answer, now);
+                    answerEarly(answer, now);
                     waiting.add(answer);
                 }
                 last = answer;
@@ -71,9 +78,11 @@ public final class AckPolicy {
         return waiting;
     }
 
-    private void confirmRound(Accepted answer, long now) {
+    private void answerEarly(Accepted answer, long now) {
         boolean isNewRound = last != null && last.term() == answer.term() && last.round() < answer.round();
-        if (isNewRound && now - diskHeardAt < quietNanos) {
+        boolean isOverdue = now - answeredAt >= quietNanos;
+        if ((isNewRound || isOverdue) && now - diskHeardAt < HUNG_NANOS) {
+            answeredAt = now;
             network.accept(answer.withoutEntries());
         }
     }

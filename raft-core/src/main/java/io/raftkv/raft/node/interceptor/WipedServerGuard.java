@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,7 +134,7 @@ public final class WipedServerGuard implements Transport.Introductions {
     }
 
     /** Starts the transport. Messages are dropped, as a network would, until this server may take part. */
-    public void start(Consumer<Message> messages, Consumer<SnapshotPart> snapshotParts) {
+    public void start(Consumer<Message> messages, Consumer<SnapshotPart> snapshotParts, LongConsumer suspects) {
 
         transport.start(
                 new Transport.Receiver() {
@@ -151,6 +152,11 @@ public final class WipedServerGuard implements Transport.Introductions {
                         if (hasBegun) {
                             snapshotParts.accept(part);
                         }
+                    }
+
+                    @Override
+                    public void suspect(long peer) {
+                        suspects.accept(peer);
                     }
                 },
                 this);

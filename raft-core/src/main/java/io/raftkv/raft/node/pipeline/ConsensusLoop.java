@@ -59,12 +59,14 @@ final class ConsensusLoop<R> implements LoopBody {
         boolean quiesces = tickUnlessQuiescent(now);
         followLeaderChange(now);
         requests.expire(now);
-        while (requests.submit(now, maxBytesPerFsync)) {
+        do {
+            while (requests.submit(now, maxBytesPerFsync)) {
+                sendWriteAndApply(now);
+            }
             sendWriteAndApply(now);
-        }
-        sendWriteAndApply(now);
+        } while (requests.mustResend());
         publish(now);
-        return quiesces ? WHEN_WOKEN : Math.min(raft.nextDeadline(), requests.nextDeadline());
+        return quiesces ? WHEN_WOKEN : Math.min(interceptors.elections().nextTick(), requests.nextDeadline());
     }
 
     /** Steps the core with the results of the other stages and the messages of peers, and takes the new requests of clients. */
@@ -76,6 +78,7 @@ final class ConsensusLoop<R> implements LoopBody {
             stepFromPeer(message, now);
         }
         arrived.clear();
+        inbox.drainSuspectsTo(interceptors.elections()::suspect); // after a dead leader's last messages
         requests.takeArrivals(now, interceptors.space());
     }
 
@@ -92,15 +95,19 @@ final class ConsensusLoop<R> implements LoopBody {
         }
     }
 
-    /** Fires the timers that are due, and lets a leader with a full disk hand over. Returns true if the node is idle and stops its timers instead. */
+    /** Fires the timers that are due, and lets a leader with a full disk or a long replay hand over. Returns true if the node is idle and stops its timers instead. */
     private boolean tickUnlessQuiescent(long now) {
         boolean quiesces = interceptors.withholdsTicks(now, requests.pending() > 0 || dispatcher.isWriting());
         dispatcher.watchFreeSpace(!quiesces);
-        if (!quiesces && now >= raft.nextDeadline()) {
-            step(new Input.Tick());
+        if (!quiesces && now >= interceptors.elections().nextTick()) {
+            interceptors.elections().tick();
         }
         if (!quiesces && interceptors.space().isTimeToHandOver(now)) {
-            step(new Input.TransferRequested(0));
+            step(new Input.TransferRequested(interceptors.lag().successor(now)));
+        }
+        long replacement = interceptors.lag().replacement(now);
+        if (replacement != 0) {
+            step(new Input.TransferRequested(replacement));
         }
         return quiesces;
     }
@@ -108,11 +115,11 @@ final class ConsensusLoop<R> implements LoopBody {
     private void followLeaderChange(long now) {
         switch (leadership.observe()) {
             case SAME -> {}
-            case FOUND -> requests.retryRefused();
+            case FOUND -> requests.findLeader();
             case LOST -> {
                 // Requests whose entries can be applied now still succeed.
                 dispatcher.dispatch(core.takeEffects(), now);
-                requests.loseLeader(leadership.loss(), now);
+                requests.loseLeader(leadership.loss());
                 requests.retryRefused();
             }
         }

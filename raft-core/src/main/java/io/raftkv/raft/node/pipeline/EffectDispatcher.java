@@ -47,7 +47,10 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
             acks.hearDisk(now);
         }
         boolean isDiskIdle = effects.writes().isEmpty() && unfinishedWrites.isEmpty();
-        unfinishedWrites.begin(effects.writes(), acks.thoseThatWait(effects.messagesWhenDurable(), isDiskIdle, now));
+        List<Message> whenDurable = parts.interceptors.lag().limitAcks(effects.messagesWhenDurable());
+        unfinishedWrites.begin(effects.writes(), acks.thoseThatWait(whenDurable, isDiskIdle, now));
+        parts.interceptors.elections().observeDisk(isWriting(), now);
+        parts.diskStall.observe(unfinishedWrites.lastIndexNotCovered(), now);
         for (Effects.ReadEntries request : effects.entriesToRead()) {
             parts.writer.submit(new LogWriter.Job.ReadForPeer(request));
         }
@@ -87,6 +90,7 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
         parts.inbox.complete(() -> {
             long install = parts.unfinishedWrites.finish(count);
             parts.interceptors.acks().hearDisk(parts.environment.nanoTime());
+            parts.interceptors.elections().observeDisk(isWriting(), parts.environment.nanoTime());
             if (install > 0) {
                 parts.snapshots.install(install);
             }

@@ -5,6 +5,7 @@ import io.raftkv.raft.node.Loop;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongConsumer;
 
 /**
  * The messages and results that other threads have queued for the next turn of the {@link ConsensusLoop}. Any thread may add to
@@ -22,6 +23,9 @@ final class Inbox {
     /** Results from this node's other loops. Bounded by the work that the consensus loop has given them. */
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
 
+    /** Peers that refuse connections. The transport reports each lost connection only a few times. */
+    private final ConcurrentLinkedQueue<Long> suspects = new ConcurrentLinkedQueue<>();
+
     Inbox(Loop loop) {
         this.loop = loop;
     }
@@ -29,6 +33,17 @@ final class Inbox {
     void receive(Message message) {
         if (messages.offer(message)) {
             loop.takeTurn();
+        }
+    }
+
+    void suspect(long peer) {
+        suspects.add(peer);
+        loop.wake();
+    }
+
+    void drainSuspectsTo(LongConsumer taker) {
+        for (Long peer = suspects.poll(); peer != null; peer = suspects.poll()) {
+            taker.accept(peer);
         }
     }
 

@@ -14,7 +14,9 @@ import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.interceptor.AckPolicy;
+import io.raftkv.raft.node.interceptor.ApplyLag;
 import io.raftkv.raft.node.interceptor.DiskSpace;
+import io.raftkv.raft.node.interceptor.ElectionTiming;
 import io.raftkv.raft.node.interceptor.Interceptors;
 import io.raftkv.raft.node.interceptor.LostEntries;
 import io.raftkv.raft.node.interceptor.WipedServerGuard;
@@ -22,6 +24,7 @@ import io.raftkv.raft.node.loop.FailStop;
 import io.raftkv.raft.node.request.ClientRequests;
 import io.raftkv.raft.node.snapshot.SnapshotLoop;
 import io.raftkv.raft.node.status.AnnouncedMembers;
+import io.raftkv.raft.node.status.DiskStall;
 import io.raftkv.raft.node.status.LeaderTracker;
 import io.raftkv.raft.node.status.Listeners;
 import io.raftkv.raft.node.status.ObservedCore;
@@ -29,6 +32,7 @@ import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.node.status.Removals;
 import io.raftkv.raft.node.status.StatusPublisher;
 import io.raftkv.raft.storage.RaftStorage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -62,6 +66,7 @@ public final class Pipeline<R> {
     final LogCompaction compaction;
     final LeaderTracker leadership;
     final StatusPublisher status;
+    final DiskStall diskStall;
     private final ConsensusLoop<R> consensus;
     private final Loop loop;
     private final LogFsync log;
@@ -124,7 +129,9 @@ public final class Pipeline<R> {
                 dispatcher,
                 metrics,
                 onFailure);
-        this.requests = new ClientRequests<>(config, raft, environment, applier, this::step);
+        var lag = new ApplyLag(raft, applier::appliedIndex, environment.transport()::send);
+        this.diskStall = new DiskStall(raft, environment.disk().describe());
+        this.requests = new ClientRequests<>(config, raft, environment, applier, lag::successor, this::step);
         this.leadership = new LeaderTracker(raft, metrics);
         var lostEntries = new LostEntries(raft, metrics);
         this.compaction = new LogCompaction(config, raft, storage, space, this::step);
@@ -145,7 +152,14 @@ public final class Pipeline<R> {
                 change -> writer.submit(new LogWriter.Job.NoteParticipants(change)),
                 loop::takeTurn,
                 onFailure);
-        this.interceptors = new Interceptors(wipedServer, lostEntries, space, hosting.pacing(), acks);
+        this.interceptors = new Interceptors(
+                wipedServer,
+                lostEntries,
+                space,
+                hosting.pacing(),
+                new ElectionTiming(raft, environment.random(), this::step),
+                lag,
+                acks);
         this.consensus = new ConsensusLoop<>(this);
         metrics.observe(this::status);
         metrics.pendingProposals(requests::pendingProposals);
@@ -169,7 +183,7 @@ public final class Pipeline<R> {
         writer.start(loop::wake);
         snapshots.loop().start();
         loop.start();
-        interceptors.wipedServer().start(inbox::receive, snapshots::receive);
+        interceptors.wipedServer().start(inbox::receive, snapshots::receive, inbox::suspect);
     }
 
     public WipedServerGuard wipedServer() {
@@ -223,6 +237,11 @@ public final class Pipeline<R> {
     /** See {@code RaftNode.diskShortage()}. */
     public String diskShortage() {
         return interceptors.space().shortage();
+    }
+
+    /** See {@code RaftNode.diskStall()}. */
+    public Duration diskStall() {
+        return diskStall.duration();
     }
 
     public long entriesBehind() {

@@ -58,8 +58,16 @@ final class UnfinishedWrites {
             thenSend.forEach(answer -> answers.put(answer.to(), answer));
         } else if (!writes.isEmpty() || !thenSend.isEmpty()) {
             add(covered(writes));
-            disk.accept(new LogWriter.Job.Write(writes, thenSend));
+            disk.accept(new LogWriter.Job.Write(withoutReplacedVotes(writes), thenSend));
         }
+    }
+
+    /** A voter adopts a term and votes in one step. Each of these writes costs two fsyncs, and the second contains the first. */
+    private static List<Effects.Write> withoutReplacedVotes(List<Effects.Write> writes) {
+        boolean isReplaced = writes.size() > 1
+                && writes.get(0) instanceof Effects.Write.TermAndVote
+                && writes.get(1) instanceof Effects.Write.TermAndVote;
+        return isReplaced ? writes.subList(1, writes.size()) : writes;
     }
 
     private static Unfinished covered(List<Effects.Write> writes) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,9 @@ public final class ClientRequests<R> {
     private final GrantedReads applier;
     private final Consumer<Input> step;
 
+    /** The target of a transfer to any voter at a given time; 0 lets the core choose. */
+    private final LongUnaryOperator successor;
+
     /**
      * Twice the number of bytes that a leader may hold uncommitted. The core's windows do not cover proposals that wait
      * for a leader or for the state machine, so they need this limit.
@@ -61,9 +65,16 @@ public final class ClientRequests<R> {
     private final PendingChanges changes = new PendingChanges();
     private final PendingTransfer transfer;
     private boolean isRemoved;
+    private boolean mustResend;
 
     public ClientRequests(
-            RaftNodeConfig config, Raft raft, Environment environment, GrantedReads applier, Consumer<Input> step) {
+            RaftNodeConfig config,
+            Raft raft,
+            Environment environment,
+            GrantedReads applier,
+            LongUnaryOperator successor,
+            Consumer<Input> step) {
+        this.successor = successor;
         this.config = config;
         this.raft = raft;
         this.applier = applier;
@@ -133,7 +144,7 @@ public final class ClientRequests<R> {
             case Arrival.OfChange<R>(var change, var answer) ->
                 changes.add(change, answer, now + config.requestTimeout().toNanos());
             case Arrival.OfTransfer<R>(long target, var answer) -> {
-                step.accept(new Input.TransferRequested(target));
+                step.accept(new Input.TransferRequested(target == 0 ? successor.applyAsLong(now) : target));
                 transfer.add(new PendingTransfer.Waiting(
                         target, answer, now + config.requestTimeout().toNanos()));
             }
@@ -156,6 +167,7 @@ public final class ClientRequests<R> {
      * @return whether more proposals may be ready
      */
     public boolean submit(long now, long maxBytes) {
+        mustResend = false;
         transfer.check(now);
         proposals.refuseDeposed(raft.isLeader() ? raft.currentTerm() : 0);
         if (raft.leader() == 0 || raft.isHandingOver()) {
@@ -206,7 +218,14 @@ public final class ClientRequests<R> {
 
     /** Called when all entries up to an entry of {@code term} have been passed to {@link #committed}, or replaced by a snapshot. */
     public void commitTerm(long term) {
+        int held = proposals.held();
         proposals.commitTerm(term);
+        mustResend |= proposals.held() > held;
+    }
+
+    /** Whether the log has shown since the last {@link #submit} that proposals to a former leader were lost. */
+    public boolean mustResend() {
+        return mustResend;
     }
 
     /** A snapshot replaces entries that were not passed to {@link #committed}. */
@@ -215,20 +234,29 @@ public final class ClientRequests<R> {
     }
 
     /**
-     * The leader that the requests were sent to no longer leads. If a later term has begun, its log will soon show the
-     * outcome of the proposals, so they wait for an election timeout. Changes keep waiting if the leader has removed
-     * itself, because it steps down before its followers learn of the commit. The outcome of other writes is unknown.
+     * The leader that the requests were sent to no longer leads. Proposals wait until their timeout, because the log of the next leader
+     * shows their outcome. Only a leader that has lost its majority fails them, because it is unlikely to hear from its successor.
+     * Changes keep waiting if the leader has removed itself, because it steps down before its followers learn of the commit.
      */
-    public void loseLeader(LeaderTracker.Loss loss, long now) {
-        if (loss == LeaderTracker.Loss.SAME_TERM) {
+    public void loseLeader(LeaderTracker.Loss loss) {
+        if (loss == LeaderTracker.Loss.STEPPED_DOWN) {
             proposals.loseLeader();
-        } else {
-            proposals.awaitSuccessor(
-                    raft.currentTerm(), now + raft.config().electionTimeout().toNanos());
         }
         reads.loseLeader();
         if (loss != LeaderTracker.Loss.REMOVED_ITSELF) {
             changes.loseLeader();
+        }
+    }
+
+    /**
+     * There may be a leader again. If it is the same one, the proposals that were sent to it may have been lost on the way. They are
+     * sent again with the same numbers, which a leader accepts only once.
+     */
+    public void findLeader() {
+        proposals.retryRefused();
+        List<Proposal> unanswered = proposals.sentIn(raft.currentTerm());
+        if (raft.leader() != 0 && !unanswered.isEmpty()) {
+            step.accept(new Input.Proposed(unanswered));
         }
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The proposals of this server's clients, from their arrival until their entry is applied here or they fail. This class
  * fails their futures; the {@code Applier} completes the successful ones. Each
- * proposal takes effect at most once, so it is sent again only if it certainly has had no effect:
+ * proposal takes effect at most once, so it gets another attempt only if it certainly has had no effect:
  *
  * <ul>
  *   <li>a server has refused it, because it does not lead or is transferring its leadership; or
@@ -60,11 +60,6 @@ final class PendingProposals<R> {
 
     /** The term of the last entry that is committed, as far as this object was told. */
     private long committedTerm;
-
-    /** Proposals that were sent before this term wait for a successor until {@link #successorDeadline}. */
-    private long successorTerm;
-
-    private long successorDeadline = LoopBody.WHEN_WOKEN;
 
     /** The proposals up to this number may be in a snapshot, where this server cannot see them. */
     private long lastNumberBeforeSnapshot;
@@ -199,7 +194,7 @@ final class PendingProposals<R> {
         retryAt = Long.MIN_VALUE;
     }
 
-    /** Fails all sent proposals with an unknown outcome. Called when their leader no longer leads and no later term is known. */
+    /** Fails all sent proposals with an unknown outcome. */
     void loseLeader() {
         for (Pending<R> lost : handed.values()) {
             fail(lost, new RaftException.OutcomeUnknown("the leader was lost before it answered the proposal"));
@@ -207,10 +202,12 @@ final class PendingProposals<R> {
         handed.clear();
     }
 
-    /** A later term has begun. The proposals that were sent before it wait for {@link #commitTerm} until the deadline. */
-    void awaitSuccessor(long term, long deadline) {
-        successorTerm = term;
-        successorDeadline = deadline;
+    /** The unanswered proposals that were sent in a term, in their order. */
+    List<Proposal> sentIn(long term) {
+        return handed.entrySet().stream()
+                .filter(sent -> sent.getValue().term() == term)
+                .map(sent -> new Proposal(sent.getKey(), sent.getValue().payload()))
+                .toList();
     }
 
     /**
@@ -251,12 +248,6 @@ final class PendingProposals<R> {
         if (now >= retryAt) {
             retryRefused();
         }
-        if (now >= successorDeadline) {
-            successorDeadline = LoopBody.WHEN_WOKEN;
-            for (Pending<R> sent : takeSentBefore(successorTerm).values()) {
-                fail(sent, new RaftException.OutcomeUnknown("the leader was lost, and no successor took over in time"));
-            }
-        }
         if (now >= expireAt) {
             expireAt = LoopBody.WHEN_WOKEN;
             expire(handed.values(), now, () -> new RaftException.OutcomeUnknown("no answer to the proposal in time"));
@@ -296,7 +287,6 @@ final class PendingProposals<R> {
     /** When {@link #expire} must be called next. */
     long nextDeadline() {
         boolean waitsToBeTriedAgain = !held.isEmpty() && retryAt != Long.MIN_VALUE;
-        long failAt = Math.min(expireAt, successorDeadline);
-        return waitsToBeTriedAgain ? Math.min(failAt, retryAt) : failAt;
+        return waitsToBeTriedAgain ? Math.min(expireAt, retryAt) : expireAt;
     }
 }

@@ -16,7 +16,7 @@ public final class LeaderTracker {
     private long leader;
     private long term;
     private long lastTermWithLeader;
-    private Loss loss = Loss.SAME_TERM;
+    private Loss loss = Loss.ELECTION;
     private RoleName role = RoleName.FOLLOWER;
 
     public LeaderTracker(Raft raft, RaftMetrics metrics) {
@@ -37,10 +37,10 @@ public final class LeaderTracker {
 
     /** Why the leader was lost, as far as this server can tell. */
     public enum Loss {
-        /** The leader fell silent, or this server was the leader and stepped down. No election in a later term is known. */
-        SAME_TERM,
-        /** A later term has begun, as in a transfer of the leadership. */
-        LATER_TERM,
+        /** This server was the leader and stepped down. No election in a later term is known. */
+        STEPPED_DOWN,
+        /** Another server was the leader and fell silent, or a later term has begun. */
+        ELECTION,
         /** The leader was another server that is no longer a member, and a later term has begun. */
         REMOVED_ITSELF
     }
@@ -71,10 +71,10 @@ public final class LeaderTracker {
 
     private Loss causeOfLoss() {
         if (raft.currentTerm() == term) {
-            return Loss.SAME_TERM;
+            return leader == raft.self() ? Loss.STEPPED_DOWN : Loss.ELECTION;
         }
         boolean isRemoved = leader != raft.self() && !raft.configuration().contains(leader);
-        return isRemoved ? Loss.REMOVED_ITSELF : Loss.LATER_TERM;
+        return isRemoved ? Loss.REMOVED_ITSELF : Loss.ELECTION;
     }
 
     private void report() {

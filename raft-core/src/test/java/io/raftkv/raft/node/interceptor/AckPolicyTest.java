@@ -24,7 +24,7 @@ class AckPolicyTest {
         assertThat(acks.thoseThatWait(List.of(ENTRY_7), false, 0)).containsExactly(ENTRY_7);
         assertThat(acks.thoseThatWait(List.of(ENTRY_7), false, HEARTBEAT.toNanos()))
                 .containsExactly(ENTRY_7);
-        assertThat(sent).isEmpty();
+        assertThat(sent).doesNotContain(ENTRY_7);
     }
 
     @Test
@@ -68,9 +68,22 @@ class AckPolicyTest {
     }
 
     @Test
-    void serverWhoseDiskHangsConfirmsNoRound() {
+    void serverWhoseDiskIsSlowAnswersHeartbeatsWithoutAcknowledgingEntries() {
         acks.hearDisk(0);
-        acks.thoseThatWait(List.of(ENTRY_7, new Accepted(1, 2, 1, 1, 7)), false, HEARTBEAT.toNanos());
+
+        assertThat(acks.thoseThatWait(List.of(ENTRY_7), false, HEARTBEAT.toNanos()))
+                .containsExactly(ENTRY_7);
+
+        assertThat(sent).containsExactly(new Accepted(1, 2, 1, 0, 0));
+    }
+
+    @Test
+    void serverWhoseDiskHasHungFor15SecondsAnswersNothing() {
+        acks.hearDisk(0);
+        acks.thoseThatWait(
+                List.of(ENTRY_7, new Accepted(1, 2, 1, 1, 7)),
+                false,
+                Duration.ofSeconds(15).toNanos());
 
         assertThat(sent).isEmpty();
     }

@@ -80,7 +80,7 @@ class WipedServerGuardTest {
     })
     void newServerWaitsForEnoughMembers(int voters, int empty, int withEntries, boolean expected) {
         var participation = participation(configuration(voters));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         for (long peer = 2; peer <= voters; peer++) {
             if (peer < 2 + empty + withEntries) {
                 participation.accepted(peer, peer < 2 + empty);
@@ -95,7 +95,7 @@ class WipedServerGuardTest {
     @Test
     void membersThatMayStillAnswerAreWaitedFor() {
         var participation = participation(configuration(3));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         participation.accepted(2, true);
         assertThat(participation.hasBegun()).isFalse();
         participation.refused(3);
@@ -108,7 +108,7 @@ class WipedServerGuardTest {
     @Test
     void nobodyCanStopAServerThatTakesPart() {
         var participation = participation(configuration(3));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         participation.accepted(2, true);
         participation.unreachable(3);
         participation.refused(3);
@@ -119,7 +119,7 @@ class WipedServerGuardTest {
     @Test
     void serverTellsTheOthersOnceItTakesPart() {
         var participation = participation(configuration(3));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         participation.accepted(2, true);
         assertThat(introducedAgainAsNew).isEmpty();
         participation.accepted(3, true);
@@ -129,7 +129,7 @@ class WipedServerGuardTest {
     @Test
     void serverThatWasAddedWaitsUntilTheLeaderAcceptsIt() {
         var participation = participation(Configuration.NONE);
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         participation.accepted(5, false);
         assertThat(participation.hasBegun()).isFalse();
         receivers.getLast().receive(new AppendEntries(6, 1, 1, LogPosition.ORIGIN, List.of(), 0, 1));
@@ -141,7 +141,7 @@ class WipedServerGuardTest {
     @Test
     void serverThatWaitsToBeAddedSaysSo() {
         var participation = participation(Configuration.NONE);
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         try (var log = new LogRecorder()) {
             participation.remind(Long.MAX_VALUE / 2);
             assertThat(log.lines("first start"))
@@ -153,7 +153,7 @@ class WipedServerGuardTest {
     @Test
     void serverThatHasTakenPartNeedsNobodyLater() {
         var first = participation(configuration(2));
-        first.start(message -> {}, part -> {});
+        first.start(message -> {}, part -> {}, peer -> {});
         first.accepted(2, false);
         first.remember(2, () -> {});
         storage.close();
@@ -179,7 +179,7 @@ class WipedServerGuardTest {
     @CsvSource({"true, true, true", "true, false, false", "false, false, false"})
     void serverDrawsANonceOnlyIfNoVoterHasEntries(boolean secondIsEmpty, boolean thirdIsEmpty, boolean draws) {
         var participation = participation(configuration(3));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         participation.accepted(2, secondIsEmpty);
         participation.accepted(3, thirdIsEmpty);
 
@@ -190,7 +190,7 @@ class WipedServerGuardTest {
     @Test
     void serverKeepsTheFirstNoncesThatItHearsOnceItTakesPart() {
         var participation = participation(configuration(2));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
         participation.hearNonces(Map.of(2L, 19L));
         participation.accepted(2, false);
 
@@ -208,7 +208,7 @@ class WipedServerGuardTest {
     @Test
     void peerCannotMakeAServerStoreAnyNumberOfNonces() {
         var participation = participation(configuration(1));
-        participation.start(message -> {}, part -> {});
+        participation.start(message -> {}, part -> {}, peer -> {});
 
         participation.hearNonces(LongStream.range(2, 10_000).boxed().collect(Collectors.toMap(id -> id, id -> id)));
 

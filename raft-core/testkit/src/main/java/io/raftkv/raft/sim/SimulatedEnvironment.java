@@ -7,8 +7,11 @@ import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ final class SimulatedEnvironment implements Environment {
     private final StepObserver observer;
     private final Runnable afterEach;
     private final List<SimulatedLoop> loops = new ArrayList<>();
+    private final Map<String, SimulatedLoop> byName = new HashMap<>();
     private final Set<SimulatedLoop> logWriters = new HashSet<>();
     private final Set<SimulatedLoop> journals = new HashSet<>();
     private final Set<SimulatedLoop> stalled = new HashSet<>();
@@ -102,6 +106,7 @@ final class SimulatedEnvironment implements Environment {
             journals.add(loop);
         }
         loops.add(loop);
+        byName.putIfAbsent(name, loop);
         return loop;
     }
 
@@ -151,6 +156,11 @@ final class SimulatedEnvironment implements Environment {
         stalled.clear();
         loops.stream().filter(loop -> random.nextDouble() < probability).forEach(stalled::add);
         setAlarms();
+    }
+
+    /** Stalls the first loop with this name until the next {@link #stallLoops}. */
+    void stallLoop(String name) {
+        stalled.add(Objects.requireNonNull(byName.get(name), name));
     }
 
     boolean isPaused() {

@@ -96,6 +96,14 @@ public final class SimulatedNetwork {
         unplugged.remove(server);
     }
 
+    /** Tells a running server that a peer refuses its connections, whether or not that is true; see {@link Transport.Receiver#suspect}. */
+    public void refuseConnection(Link link) {
+        SimulatedTransport sender = receivers.get(link.from());
+        if (sender != null) {
+            sender.suspect(link.to());
+        }
+    }
+
     // Single messages.
 
     /** Holds the messages that {@code which} accepts, from now on and until {@link #release}. */

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class SimulatedTransport implements SharedTransport {
     private @Nullable Receiver receiver;
 
     private Consumer<Freight> host = dropped -> {};
+    private LongConsumer suspectListener = peer -> {};
     private Runnable ownMessageListener = () -> {};
 
     SimulatedTransport(long self, SimulatedNetwork network) {
@@ -57,6 +59,16 @@ final class SimulatedTransport implements SharedTransport {
     @Override
     public void onFreight(Consumer<Freight> newHost) {
         host = newHost;
+    }
+
+    @Override
+    public void onSuspect(LongConsumer listener) {
+        suspectListener = listener;
+    }
+
+    void suspect(long peer) {
+        requireNonNull(receiver).suspect(peer);
+        suspectListener.accept(peer);
     }
 
     @Override

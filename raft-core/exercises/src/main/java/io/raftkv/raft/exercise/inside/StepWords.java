@@ -43,6 +43,7 @@ final class StepWords {
             case Input.MessageReceived(Message message) ->
                 "receives from " + (message.from() == message.to() ? "its own disk" : "S" + message.from()) + ": "
                         + Words.of(message);
+            case Input.LeaderUnreachable ignored -> "cannot connect to the leader";
             case Input.Tick ignored -> Examiner.TICK;
             case Input.Proposed ignored -> "receives a command from a client";
             case Input.ReadRequested ignored -> "receives a read from a client";

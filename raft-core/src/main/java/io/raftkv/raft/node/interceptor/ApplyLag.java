@@ -1,0 +1,139 @@
+package io.raftkv.raft.node.interceptor;
+
+import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
+import io.raftkv.raft.core.ForwardedReadResponse;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.core.Raft;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps votes and the leadership from servers that have stored the log, but cannot use it yet, because they replay it or open a
+ * snapshot. The core knows only what is stored. Used only by the consensus loop.
+ *
+ * <ul>
+ *   <li>A server without a vote acknowledges only what it has applied while it is behind, so it does not count as caught up (D 4.2.1).
+ *   <li>A voter that is behind says so with each heartbeat, and a transfer to any voter prefers another one. The notice is the refusal
+ *       of a read with the id 0, because earlier releases ignore that.
+ *   <li>A server that wins an election while it replays passes the leadership on.
+ * </ul>
+ */
+public final class ApplyLag {
+    private static final long NOTICE_ID = 0;
+
+    private final Raft raft;
+    private final LongSupplier appliedIndex;
+    private final Consumer<Message> network;
+    private final long heartbeatNanos;
+    private final long timeoutNanos;
+
+    /** When each follower's last notice arrived, in nanoseconds. Usually empty. */
+    private final Map<Long, Long> noticedAt = new HashMap<>();
+
+    /** An index that was committed at {@link #markedAt}. It moves on when it has been applied. */
+    private long mark;
+
+    private long markedAt;
+    private long nextNotice = Long.MIN_VALUE;
+
+    /** The last term that this server has led, the last entry before that term, and when it must have applied that. */
+    private long ledTerm;
+
+    private long inheritedIndex;
+    private long handOverAt;
+
+    public ApplyLag(Raft raft, LongSupplier appliedIndex, Consumer<Message> network) {
+        this.raft = raft;
+        this.appliedIndex = appliedIndex;
+        this.network = network;
+        this.heartbeatNanos = raft.config().heartbeatInterval().toNanos();
+        this.timeoutNanos = raft.config().electionTimeout().toNanos();
+    }
+
+    /** Whether the core gets this message of a peer. Exchanges the notices. */
+    boolean admits(Message message, long now) {
+        if (message instanceof ForwardedReadResponse.Refused notice && notice.readId() == NOTICE_ID) {
+            noticedAt.values().removeIf(time -> now - time > timeoutNanos);
+            noticedAt.put(notice.from(), now);
+            return false;
+        }
+        if (message instanceof AppendEntries && isBehindFor(2 * heartbeatNanos, now) && now >= nextNotice) {
+            nextNotice = now + heartbeatNanos;
+            network.accept(new ForwardedReadResponse.Refused(raft.self(), message.from(), message.term(), NOTICE_ID));
+        }
+        return true;
+    }
+
+    private boolean isBehindFor(long nanos, long now) {
+        if (appliedIndex.getAsLong() >= mark) {
+            mark = raft.log().commitIndex();
+            markedAt = now;
+        }
+        return now - markedAt > nanos;
+    }
+
+    /**
+     * Lowers the acknowledgements of a server without a vote. Once it has applied all that is committed, it acknowledges the rest, too,
+     * because the leader may already count it as a voter.
+     */
+    public List<Message> limitAcks(List<Message> messages) {
+        long applied = appliedIndex.getAsLong();
+        if (messages.isEmpty()
+                || applied >= raft.log().commitIndex()
+                || raft.configuration().isVoter(raft.self())
+                || raft.isLeader()) {
+            return messages;
+        }
+        return messages.stream()
+                .map(message -> message instanceof Accepted ack && ack.matchIndex() > applied
+                        ? new Accepted(ack.from(), ack.to(), ack.term(), ack.round(), applied)
+                        : message)
+                .toList();
+    }
+
+    /** The target of a transfer to any voter; 0 lets the core choose, if no voter is behind or all are. */
+    public long successor(long now) {
+        return noticedAt.keySet().stream().anyMatch(peer -> isBehind(peer, now)) ? furthestReadyVoter(now) : 0;
+    }
+
+    /** The voter that should take over now, because this leader still replays the entries of earlier terms; otherwise 0. */
+    public long replacement(long now) {
+        if (!raft.isLeader()) {
+            return 0;
+        }
+        if (ledTerm != raft.currentTerm()) {
+            ledTerm = raft.currentTerm();
+            inheritedIndex = raft.log().lastIndex() - 1;
+            handOverAt = now + 2 * timeoutNanos;
+        }
+        if (raft.log().commitIndex() < inheritedIndex) {
+            handOverAt = now + 2 * timeoutNanos; // it cannot apply them yet
+        }
+        if (appliedIndex.getAsLong() >= inheritedIndex || now < handOverAt) {
+            return 0;
+        }
+        handOverAt = now + 2 * timeoutNanos;
+        return furthestReadyVoter(now);
+    }
+
+    private long furthestReadyVoter(long now) {
+        return raft.progress().stream()
+                .filter(peer -> raft.configuration().voters().contains(peer.server()) && !isBehind(peer.server(), now))
+                .filter(peer ->
+                        peer.state() == PeerProgress.State.REPLICATE && now - peer.lastContactNanos() < timeoutNanos)
+                .max(Comparator.comparingLong(PeerProgress::matchIndex))
+                .map(PeerProgress::server)
+                .orElse(0L);
+    }
+
+    private boolean isBehind(long peer, long now) {
+        Long time = noticedAt.get(peer);
+        return time != null && now - time <= timeoutNanos;
+    }
+}
