@@ -10,6 +10,7 @@ public enum SelfTest {
     CRASH_POINTS("crash points", "a server survives a crash between any two disk operations", 100, 2),
     CLIENT_LIBRARY("client library", "writes, watches and leases are right over bad connections", 20, 3),
     ROCKSDB("RocksDB", "the real stores answer like a sorted map, and survive power losses", 100, 4),
+    AVAILABILITY("service under faults", "a connected majority serves while disks or links stay slow", 10, 5),
     ISOLATED_FOLLOWER("isolated follower", "a follower that is cut off answers no linearizable request"),
     LEASE_OUTAGE("lease outage", "leases survive an outage and a jump of all clocks"),
     MEMBER_CHANGES("member changes", "a change of members that is reported as made is listed"),

@@ -44,6 +44,7 @@ public final class SimulatedSelfTests implements ScenarioTests {
         return switch (test) {
             case CRASH_POINTS -> crashPoints(seed);
             case CLIENT_LIBRARY -> Examination.both(ClientScenario.run(seed, build), FailoverScenario.run(seed, build));
+            case AVAILABILITY -> AvailabilityScenario.run(seed, build);
             case ROCKSDB -> RocksScenario.run(seed);
             case ISOLATED_FOLLOWER ->
                 onNewCluster(seed, build, cluster -> new ClusterScenarios(cluster).isolatedFollower());

@@ -47,6 +47,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Servers, clients and faults in one simulation, controlled step by step: start clients, schedule faults, let time
@@ -61,6 +62,7 @@ public final class SimulatedRun<A extends Invocation> {
     private static final int FIRST_ROUND_OF_JOBS = 1_000;
 
     private static final int TRACE_CAPACITY = 400;
+    private static final Duration MAX_HINT_DELAY = Duration.ofMillis(5);
     private static final Duration POSTPONEMENT = Duration.ofMillis(100);
 
     private final Simulation simulation;
@@ -71,6 +73,7 @@ public final class SimulatedRun<A extends Invocation> {
     private final Recovery recovery;
     private final Recorder recorder;
     private final AnswerWatch answers;
+    private final RandomGenerator hints;
     private final List<SimulatedClient<A>> clients = new ArrayList<>();
     private final ClientNetwork clientNetwork;
 
@@ -88,6 +91,7 @@ public final class SimulatedRun<A extends Invocation> {
         this.simulation = new Simulation(seed);
         this.servers = servers.apply(simulation);
         this.behaviour = behaviour;
+        this.hints = simulation.random("hints");
         this.injector = new FaultInjector(simulation, cluster());
         this.active = new ActiveFaults(cluster(), simulation::now);
         this.clientNetwork = new ClientNetwork(simulation);
@@ -256,6 +260,9 @@ public final class SimulatedRun<A extends Invocation> {
         BooleanSupplier tookEffect = effects.on(cluster(), step.fault());
         injector.inject(step.fault());
         restoreLinkFaults(step.fault());
+        if (!settings.equals(RunSettings.USUAL)) {
+            refuseConnections();
+        }
         if (step.fault() instanceof Fault.OfService fault) {
             tookEffect = injectIntoService(fault);
         }
@@ -263,6 +270,24 @@ public final class SimulatedRun<A extends Invocation> {
             takesEffect
                     .computeIfAbsent(step.nemesis(), name -> new ArrayList<>())
                     .add(tookEffect);
+        }
+    }
+
+    /** After some faults, servers get the hint that a peer has died. It is true if the peer is down, and otherwise false. */
+    private void refuseConnections() {
+        if (hints.nextBoolean()) {
+            return;
+        }
+        for (long from : cluster().ids()) {
+            for (long to : cluster().ids()) {
+                var link = new Link(from, to);
+                if (from != to
+                        && (!cluster().isRunning(to) || cluster().network().isCut(link) || hints.nextInt(8) == 0)) {
+                    simulation.schedule(
+                            hints.nextLong(MAX_HINT_DELAY.toNanos()),
+                            () -> cluster().network().refuseConnection(link));
+                }
+            }
         }
     }
 

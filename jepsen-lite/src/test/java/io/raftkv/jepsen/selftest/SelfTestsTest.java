@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +37,14 @@ class SelfTestsTest {
     @Test
     void theStoresOnRocksDbSurvivePowerLosses() {
         assertThat(RocksScenario.run(4)).isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
+    void aConnectedMajorityServesWhileDisksOrLinksStaySlow() {
+        assertThat(LongStream.rangeClosed(1, Long.getLong("raftkv.availability.seeds", 20))
+                        .mapToObj(seed -> Map.entry(seed, AvailabilityScenario.run(seed, Build.CORRECT))))
+                .filteredOn(run -> !(run.getValue() instanceof Verdict.Valid))
+                .isEmpty();
     }
 
     @Test

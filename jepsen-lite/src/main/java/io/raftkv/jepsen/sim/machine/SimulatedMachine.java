@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.protobuf.services.HealthStatusManager;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftkv.jepsen.sim.machine.SimulatedChannel.Port;
 import io.raftkv.raft.node.RaftNode;
@@ -118,8 +119,11 @@ public final class SimulatedMachine {
                 process::after,
                 config.raft().electionTimeout());
         var routes = new Routes("", first.serve(), table, local, forwarder, SimulatedMachine::unobserved);
-        this.clientPort =
-                Port.of(this::executeCall, routes.services(null).stream().map(RequestReader::of));
+        this.clientPort = Port.of(
+                this::executeCall,
+                Stream.concat(
+                        routes.services(null).stream().map(RequestReader::of),
+                        Stream.of(new HealthStatusManager().getHealthService().bindService())));
         this.peerPort = Port.of(
                 process,
                 Stream.of(new ForwardingService(local, MemoryBudget.unlimited(), () -> process).bindService()));
