@@ -80,6 +80,10 @@ final class Connections implements AutoCloseable {
         return connections.get(position).endpoint();
     }
 
+    FreezeDetector freezes(int position) {
+        return connections.get(position).freezes();
+    }
+
     /** Describes a failed attempt to reach an endpoint. */
     String describe(int position, Status failure, Departure departure) {
         return connections.get(position).describe(failure, departure);

@@ -32,6 +32,7 @@ final class EndpointChannel implements AutoCloseable {
     private final Duration keepAliveTimeout;
     private final KvClientConfig config;
     private final ClientEnvironment environment;
+    private final FreezeDetector freezes;
 
     /** Null for a connection without TLS. */
     private @Nullable TlsContext tls;
@@ -55,6 +56,7 @@ final class EndpointChannel implements AutoCloseable {
     EndpointChannel(Endpoint endpoint, KvClientConfig config, ClientEnvironment environment) {
         this.endpoint = endpoint;
         this.environment = environment;
+        this.freezes = new FreezeDetector(environment);
         this.connectingSince = environment.clock().nanoTime();
         this.config = config;
         // Clients of a server in a debugger have long timeouts, and must not disconnect while the debugger has stopped
@@ -66,6 +68,10 @@ final class EndpointChannel implements AutoCloseable {
                 .orElse(null);
         this.channel = environment.connect(endpoint, this::open);
         this.timeoutNanos = 2 * config.dialTimeout().toNanos();
+    }
+
+    FreezeDetector freezes() {
+        return freezes;
     }
 
     Endpoint endpoint() {

@@ -50,6 +50,9 @@ final class UnaryCall<Q, A> {
     private int attempts;
     private int newTokens;
 
+    /** A request leaves a server for this reason only once, because on a very slow link every server seems to be frozen. */
+    private volatile boolean hasLeftFrozenServer;
+
     /** Whether an earlier attempt may have taken effect or may still take effect. */
     private boolean mayBeDone;
 
@@ -161,10 +164,14 @@ final class UnaryCall<Q, A> {
         if (!token.isEmpty()) {
             headers.put(TOKEN, token);
         }
-        call.start(new Answer(position, channel, departure, token), headers);
+        var answer = new Answer(position, channel, call, departure, token);
+        call.start(answer, headers);
         call.request(2);
         call.sendMessage(request);
         call.halfClose();
+        if (connections.size() > 1 && !hasLeftFrozenServer) {
+            answer.watchForFreeze();
+        }
         // Only after the start: a cancelled call could no longer be started. A probe has no other server to turn to.
         if (kind != RequestKind.PROBE && channel.getState(false) != ConnectivityState.READY) {
             connections.cancelUnlessConnected(channel, call, departure);
@@ -252,18 +259,43 @@ final class UnaryCall<Q, A> {
     }
 
     /** Receives the result of one attempt. */
-    private final class Answer extends ClientCall.Listener<A> {
+    private final class Answer extends ClientCall.Listener<A> implements FreezeDetector.Waiter {
         private final int position;
         private final ManagedChannel channel;
         private final Departure departure;
         private final String token;
+        private final ClientCall<Q, A> call;
         private @Nullable A message;
+        private volatile boolean hasEnded;
 
-        Answer(int position, ManagedChannel channel, Departure departure, String token) {
+        Answer(int position, ManagedChannel channel, ClientCall<Q, A> call, Departure departure, String token) {
+            this.call = call;
             this.token = token;
             this.position = position;
             this.channel = channel;
             this.departure = departure;
+        }
+
+        void watchForFreeze() {
+            connections.freezes(position).add(this);
+            if (hasEnded) {
+                connections.freezes(position).remove(this, /* isAnswered= */ false);
+            }
+        }
+
+        @Override
+        public ManagedChannel channel() {
+            return channel;
+        }
+
+        /** A write that must not be sent twice keeps waiting, because the server may still answer it. */
+        @Override
+        public void onFrozenServer() {
+            connections.moveOnFrom(position);
+            if (kind.mayBeSentTwice()) {
+                hasLeftFrozenServer = true;
+                call.cancel("the server does not answer a health check", null);
+            }
         }
 
         @Override
@@ -273,6 +305,8 @@ final class UnaryCall<Q, A> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            hasEnded = true;
+            connections.freezes(position).remove(this, status.isOk());
             if (!departure.isPossible()) {
                 switch (status.getCode()) {
                     case CANCELLED, DEADLINE_EXCEEDED -> connections.giveUpIfStuck(position, channel);

@@ -7,10 +7,12 @@ import io.raftkv.raft.transport.ListenException;
 import io.raftkv.server.api.PeerDiscoveryService;
 import io.raftkv.server.api.port.ClientPorts;
 import io.raftkv.server.api.port.WaitingPorts;
+import io.raftkv.server.api.route.Diversions;
 import io.raftkv.server.api.route.ForwardingService;
 import io.raftkv.server.api.route.LocalKeyspaces;
 import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.budget.MemoryBudget;
+import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.faults.AdjustableClock;
@@ -139,6 +141,7 @@ public final class KvServer implements AutoCloseable {
         var identity = bootstrap.identify(); // fixes the members for good, so what can be refused comes first
         var meters = parts.add(new Meters(Version.own(), Commit.id()));
         certificateExpiry.register(meters.registry());
+        LogOutput.register(meters.registry());
         var discovery = new PeerDiscoveryService(identity, clock);
         var local = new LocalKeyspaces(config.clientConnections().limits());
         var budget = parts.add(MemoryBudget.ofThisProcess());
@@ -156,7 +159,11 @@ public final class KvServer implements AutoCloseable {
         var routes = further.routes(first.serve(further.service(), pages(first, further.health(), machine)));
         parts.add(further.shareLeaseTimesOfFirst());
         waitingPorts.close();
-        parts.add(ClientPorts.open(config, routes, budget));
+        var ports = parts.add(ClientPorts.open(config, routes, budget));
+        parts.repeatBlocking("diversions", Diversions.INTERVAL, Diversions.INTERVAL, () -> {
+            ports.setServing(!routes.updateDiversions());
+            return true;
+        });
         logStart(config, identity, node);
         return new KvServer(parts, identity, first, further, budget);
     }

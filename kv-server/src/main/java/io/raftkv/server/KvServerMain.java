@@ -56,6 +56,7 @@ public final class KvServerMain {
             if (config.isPresent()) {
                 LogOutput.configure(config.get().logLevel());
                 Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+                LogOutput.stopBlocking();
                 start(config.get());
             }
         } catch (StartRefusedException refused) {
@@ -119,6 +120,7 @@ public final class KvServerMain {
             closing.start();
             LOG.info(await(closed) ? "stopped" : "stopped before all parts were closed, because that took too long");
         }
+        LogOutput.drain();
         Runtime.getRuntime().halt(exitCode);
     }
 

@@ -58,8 +58,8 @@ final class RouteMistakes {
                     5,
                     ofServer(
                             "api.route.Routes",
-                            "if (name.equals(Catalog.FIRST_NAME)) {\n                return ofFirst",
-                            "if (table.find(name) == null) { return ofFirst")));
+                            "if (name.equals(Catalog.FIRST_NAME)) {\n                return diversions",
+                            "if (table.find(name) == null) { return diversions")));
 
     private RouteMistakes() {}
 

@@ -41,6 +41,7 @@ import io.raftkv.server.state.FrozenStore;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -117,9 +118,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         if (behind > 0) {
             response.addErrors(behind + " entries behind the leader");
         }
-        var disk = Health.ofDisk(node.diskShortage());
-        if (!disk.isGood()) {
-            response.addErrors(disk.reason());
+        for (var disk : List.of(Health.ofDisk(node.diskShortage()), Health.ofStall(node.diskStall()))) {
+            if (!disk.isGood()) {
+                response.addErrors(disk.reason());
+            }
         }
         return response.build();
     }

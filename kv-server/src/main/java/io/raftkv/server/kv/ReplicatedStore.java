@@ -372,7 +372,7 @@ public final class ReplicatedStore {
     }
 
     /**
-     * Whether a member has lacked committed entries for seconds, and has none to apply: its disk is full, it waits for a
+     * Whether a member has lacked committed entries for seconds, and has none to apply: its disk is full or stalled, it waits for a
      * snapshot, or the entries arrive slowly. A member that is merely slow at applying them is not stalled. Neither is one
      * without a leader, which should report that instead.
      */
@@ -381,7 +381,9 @@ public final class ReplicatedStore {
             return false;
         }
         var status = node.status();
-        return status.leader() != 0 && status.appliedIndex() >= status.commitIndex();
+        return status.leader() != 0
+                && (status.appliedIndex() >= status.commitIndex()
+                        || !node.diskStall().isZero());
     }
 
     /** A permission that a caller needs. */

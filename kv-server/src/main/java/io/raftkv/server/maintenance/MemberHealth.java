@@ -24,6 +24,10 @@ public record MemberHealth(RaftNode<?> node, MvccStore store) implements HealthP
         if (node.status().leader() == 0) {
             return CompletableFuture.completedFuture(new Health("no leader"));
         }
+        var disk = Health.ofStall(node.diskStall());
+        if (!disk.isGood()) {
+            return CompletableFuture.completedFuture(disk);
+        }
         if (ReplicatedStore.isStalled(node)) {
             return CompletableFuture.completedFuture(
                     new Health("this member lacks committed entries; run kvctl diagnose"));

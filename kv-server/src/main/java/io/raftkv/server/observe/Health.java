@@ -28,6 +28,14 @@ public record Health(String reason) {
                         "ALARM NOSPACE: " + shortage + ". Deleted keys free space after etcdctl compaction --physical");
     }
 
+    /** The health of a member whose disk has been stalled for this time. Less than a second happens to every disk. */
+    public static Health ofStall(Duration stall) {
+        return stall.toSeconds() == 0
+                ? GOOD
+                : new Health("disk is stalled: for " + stall.toSeconds()
+                        + " s it has lacked entries that the other members have committed");
+    }
+
     /** Whether the member can process requests. */
     public boolean isGood() {
         return reason.isEmpty();

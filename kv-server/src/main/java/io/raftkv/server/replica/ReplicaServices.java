@@ -132,7 +132,8 @@ public final class ReplicaServices {
                 interceptors(null, first.authentication),
                 List.of(new BackupService(
                         replica.node(), maintenance, first.maintenance, firstUsers, resources.nonces())));
-        var served = new ServedKeyspace(settings.clusterId(), replica.node()::status, services, pages, calls);
+        var served = new ServedKeyspace(
+                settings.clusterId(), replica.node()::status, replica.node()::diskStall, services, pages, calls);
         hosting.addMeters(registry -> resources
                 .lifecycle()
                 .add(new KeyspaceMeters(

@@ -10,11 +10,13 @@ import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
+import io.raftkv.client.MemberStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,6 +125,33 @@ class LocalClusterIT {
                 first.auth().disable();
             }
         }
+    }
+
+    @Test
+    void serverThatIsCutOffFromTheLeaderOnlyPassesItsClientsOn() throws Exception {
+        try (var first = clientOf(1);
+                var second = clientOf(2);
+                var third = clientOf(3)) {
+            var clients = List.of(first, second, third);
+            patiently().until(() -> first.put("detour", "0") != null);
+            int leader = patiently()
+                    .until(
+                            () -> IntStream.range(0, 3)
+                                    .filter(i -> statusAt(clients.get(i)).isLeader())
+                                    .findAny()
+                                    .orElse(-1),
+                            i -> i >= 0);
+            int follower = (leader + 1) % 3;
+
+            cluster(0, "partition", "n" + (leader + 1), "n" + (follower + 1));
+
+            patiently().until(() -> clients.get(follower).put("detour", "1") != null);
+            cluster(0, "heal");
+        }
+    }
+
+    private static MemberStatus statusAt(KvClient client) {
+        return client.status(client.endpoints().getFirst());
     }
 
     @Test

@@ -225,6 +225,7 @@ public final class ConnectionSequence {
         String[] needsLeader = {"hasleader=true", "grpc-metadata-hasleader=true"};
         var watches = direct().stream().map(client -> client.watch(needsLeader)).toList();
         run.network().isolate(1);
+        run.network().isolate(2); // otherwise n1 would pass its calls to the majority
         watches.forEach(watch -> watch.expect("UNAVAILABLE: no leader"));
         direct().forEach(client -> client.call(Rpc.PUT, client.key, needsLeader).expect("UNAVAILABLE: no leader"));
         pages.getFirst().requireHealth("default", "no leader");

@@ -38,7 +38,7 @@ public enum Problem {
     CLOCK(Severity.WARNING, "kv-server/docs/troubleshooting.md#clocks-or-flags-differ"),
     /** One client makes most of the requests, and very many. */
     RUNAWAY_CLIENT(Severity.WARNING, "kv-server/docs/limits.md#overload"),
-    /** A member needs more than 100 ms for most fsyncs of its log. */
+    /** A member needs more than 100 ms for most fsyncs of its log, or one does not end. */
     SLOW_DISK(Severity.WARNING, "kv-server/docs/troubleshooting.md#slow-fsync"),
     /** Most round trips between two members take more than 200 ms. */
     SLOW_NETWORK(Severity.WARNING, "kv-server/docs/sizing.md#timeouts"),

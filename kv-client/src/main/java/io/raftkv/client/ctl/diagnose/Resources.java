@@ -12,6 +12,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
     static final String BEHIND = " entries behind the leader";
 
     private static final String FULL_DISK = "ALARM NOSPACE: ";
+    private static final String STALLED_DISK = "disk is stalled: ";
     private static final Pattern ALARM = Pattern.compile("(?:memberID:\\s*(\\d+)\\s+)?alarm:\\s*(\\w+)\\s*");
     private static final String SHRINK =
             "delete what you do not need, then run 'kvctl compaction REVISION' and 'kvctl" + " defrag --cluster'";
@@ -59,6 +60,11 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                     "the disk of " + facts.name(server) + " is full, so it refuses puts: "
                             + error.substring(FULL_DISK.length()).replaceFirst("\\. Free some space.*", ""),
                     ENLARGE + (isBehind(server) ? WHEN_BEHIND : "; or " + shrinkLargestKeyspace(server)));
+        } else if (error.startsWith(STALLED_DISK)) {
+            report(
+                    Problem.SLOW_DISK,
+                    "the disk of " + facts.name(server) + " is stalled: " + error.substring(STALLED_DISK.length()),
+                    "check its volume and the kernel's log; the other members serve its clients meanwhile");
         } else if (!error.equals("etcdserver: no leader") && !error.endsWith(BEHIND)) {
             report(Problem.SERVER_ERROR, facts.name(server) + " reports: " + error, "read its log");
         }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is passed to its service later. gRPC does not read the request before that, so only a few other events,
+ * A call that is passed to its service later. gRPC reads no request that nobody has asked for, so only a few events,
  * such as a cancellation, can occur in the meantime. The service receives them when the call begins. Thread-safe.
  */
 public final class HeldCall<Q> extends ServerCall.Listener<Q> {

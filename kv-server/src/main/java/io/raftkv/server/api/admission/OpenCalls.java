@@ -3,6 +3,7 @@ package io.raftkv.server.api.admission;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * The first interceptor that acts on a call. It refuses calls beyond the {@link CallLimit}, and malformed requests. It
@@ -69,6 +71,11 @@ public final class OpenCalls implements ServerInterceptor {
     /** Ends all calls, and rejects new ones. */
     public void endAll() {
         end(Serving.NONE);
+    }
+
+    /** Ends the open calls of some methods. New calls are still accepted. */
+    public void abort(Predicate<MethodDescriptor<?, ?>> methods, Status status) {
+        calls.stream().filter(call -> methods.test(call.getMethodDescriptor())).forEach(call -> call.abort(status));
     }
 
     /** Whether no call is open. */
@@ -173,7 +180,9 @@ public final class OpenCalls implements ServerInterceptor {
 
         /** Tells the operator and the client more about a failure. */
         private Status explain(Status failure, Metadata trailers) {
-            limit.explain(failure);
+            if (!isCancelled()) { // an abandoned read ends as if it had no memory
+                limit.explain(failure);
+            }
             var method = getMethodDescriptor().getFullMethodName();
             if (hadNoEffect(failure, method) && !trailers.containsKey(EFFECT)) {
                 trailers.put(EFFECT, "none");
@@ -196,9 +205,15 @@ public final class OpenCalls implements ServerInterceptor {
                 case SINGLE_ANSWERS -> hasSingleAnswer;
                 case NONE -> false;
             };
-            if (!isServed && !isAnswered && !hasEnded) {
+            if (!isServed) {
+                abort(SERVER_STOPPED);
+            }
+        }
+
+        synchronized void abort(Status status) {
+            if (!isAnswered && !hasEnded) {
                 hasEnded = true;
-                super.close(SERVER_STOPPED, new Metadata());
+                super.close(status, new Metadata());
             }
         }
     }

@@ -151,8 +151,17 @@ public final class ClientPorts implements AutoCloseable {
             ports.close();
             throw refused;
         }
-        ports.health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
+        ports.setServing(true);
         return ports;
+    }
+
+    /** Sets what gRPC's health service says, until the ports are closed. */
+    public void setServing(boolean isServing) {
+        if (!closed.get()) {
+            health.setStatus(
+                    HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
+                    isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+        }
     }
 
     /** The ports of the client URLs, in order. Needed if a URL has port 0. */
@@ -314,7 +323,7 @@ public final class ClientPorts implements AutoCloseable {
         for (var server : servers) {
             server.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
-        while (routes.hasHostedCalls() && System.nanoTime() - deadline < 0) {
+        while (routes.hasOpenCalls() && System.nanoTime() - deadline < 0) {
             Thread.sleep(DRAIN_CHECK);
         }
     }

@@ -17,8 +17,10 @@ import io.raftkv.server.proto.LeaseTimeRequest;
 import io.raftkv.server.proto.PageAnswer;
 import io.raftkv.server.proto.PageRequest;
 import io.raftkv.server.proto.PeerDiscoveryGrpc;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,8 @@ public final class Forwarder implements AutoCloseable {
 
     /** How much of a response may wait on this machine for a slow client, in addition to one message. */
     public static final int WINDOW_BYTES = 128 << 10;
+
+    static final String PROBE_PAGE = "/readyz/linearizable_read";
 
     /** gRPC alone would wait up to two minutes before it connects again. */
     private static final long RECONNECT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -103,20 +108,45 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /** Forwards a call whose response marshaller accepts encoded messages. */
-    @SuppressWarnings("unchecked") // it sends only encoded messages, and reads requests only as protobuf messages
     <Q, A> ServerCall.Listener<Q> forward(Keyspace keyspace, ServerCall<Q, A> call, Metadata headers) {
+        return limitOf(keyspace)
+                .interceptCall(
+                        call,
+                        headers,
+                        (open, same) -> forward(
+                                table.clusterIdOf(keyspace), () -> table.peersOf(keyspace.group()), open, headers));
+    }
+
+    /** The limit for the forwarded calls of a keyspace. */
+    OpenCalls limitOf(Keyspace keyspace) {
+        return limits.computeIfAbsent(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name()));
+    }
+
+    /** Forwards a call to the first of these peer URLs that accepts it. The caller must limit the number of calls. */
+    @SuppressWarnings("unchecked") // it sends only encoded messages, and reads requests only as protobuf messages
+    <Q, A> ServerCall.Listener<Q> forward(
+            long clusterId, Supplier<List<String>> urls, ServerCall<Q, A> call, Metadata headers) {
         forwarded.increment();
-        var its = limits.computeIfAbsent(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name()));
-        return its.interceptCall(call, headers, (open, same) -> {
-            var relay = new Relay<Q>(
-                    (ServerCall<Q, Object>) open,
-                    headers,
-                    table.clusterIdOf(keyspace),
-                    new Search(keyspace),
-                    backpressureNotices);
-            relay.start();
-            return relay;
-        });
+        var relay =
+                new Relay<Q>((ServerCall<Q, Object>) call, headers, clusterId, new Search(urls), backpressureNotices);
+        relay.start();
+        return relay;
+    }
+
+    /** Whether the replica at a peer URL accepts forwarded calls, and completes a linearizable read in time. Never fails. */
+    CompletableFuture<Boolean> serves(long clusterId, String url, Duration within) {
+        var request = PageRequest.newBuilder().setClusterId(clusterId).setUri(PROBE_PAGE);
+        var page = new CompletableFuture<HttpAnswer>();
+        ForwardingGrpc.newStub(channelTo(url))
+                .withWaitForReady()
+                .withDeadlineAfter(within)
+                .page(request.build(), receiverOf(page, page::completeExceptionally));
+        return page.handle((answer, failure) -> failure == null && answer.status() == HttpURLConnection.HTTP_OK);
+    }
+
+    /** Monotonic nanoseconds. */
+    long now() {
+        return clock.getAsLong();
     }
 
     /** A page of another machine's replica. Fails if none answers in time. */
@@ -126,7 +156,7 @@ public final class Forwarder implements AutoCloseable {
                 .setUri(uri)
                 .build();
         var answer = new CompletableFuture<HttpAnswer>();
-        askForPage(request, new Search(keyspace), answer);
+        askForPage(request, new Search(() -> table.peersOf(keyspace.group())), answer);
         return answer;
     }
 
@@ -165,36 +195,40 @@ public final class Forwarder implements AutoCloseable {
         search.next(
                 channel -> ForwardingGrpc.newStub(channel)
                         .withDeadlineAfter(timeout)
-                        .page(request, new StreamObserver<>() {
-                            @Override
-                            public void onNext(PageAnswer page) {
-                                answer.complete(
-                                        new HttpAnswer(page.getStatus(), page.getContentType(), page.getBody()));
-                            }
-
-                            @Override
-                            public void onError(Throwable failure) {
-                                askForPage(request, search, answer);
-                            }
-
-                            @Override
-                            public void onCompleted() {}
-                        }),
+                        .page(request, receiverOf(answer, failure -> askForPage(request, search, answer))),
                 () -> answer.completeExceptionally(new TimeoutException()));
+    }
+
+    private static StreamObserver<PageAnswer> receiverOf(
+            CompletableFuture<HttpAnswer> answer, Consumer<Throwable> onFailure) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(PageAnswer page) {
+                answer.complete(new HttpAnswer(page.getStatus(), page.getContentType(), page.getBody()));
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                onFailure.accept(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
     }
 
     /**
      * Tries the machines of a keyspace in turn, again and again, until the timeout has expired. One step at a time.
      */
     final class Search {
-        private final long group;
+        private final Supplier<List<String>> urls;
         private final long giveUpAt = clock.getAsLong() + timeout.toNanos();
         private final Queue<String> untried;
         private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-        Search(Keyspace keyspace) {
-            this.group = keyspace.group();
-            this.untried = new ArrayDeque<>(table.peersOf(group));
+        Search(Supplier<List<String>> urls) {
+            this.urls = urls;
+            this.untried = new ArrayDeque<>(urls.get());
         }
 
         /**
@@ -216,7 +250,7 @@ public final class Forwarder implements AutoCloseable {
             long pause = pauseMillis;
             pauseMillis = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
             var unused = timer.apply(Duration.ofMillis(pause)).thenRun(() -> {
-                untried.addAll(table.peersOf(group));
+                untried.addAll(urls.get());
                 next(attempt, giveUp);
             });
         }

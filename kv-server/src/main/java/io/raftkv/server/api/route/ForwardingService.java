@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes the calls that other machines {@linkplain Forwarder forward}. It runs on the peer port, so it believes what
- * they say about the client. It never forwards a call again, and never leads to the first keyspace.
+ * they say about the client. It never forwards a call again. Of the first keyspace, it offers only what {@link Diversions} need.
  *
  * <p>The threads of the peer port also carry heartbeats, so calls are parsed and started on other threads.
  */
@@ -104,7 +104,7 @@ public final class ForwardingService implements BindableService {
 
     private void page(PageRequest request, StreamObserver<PageAnswer> observer) {
         var replica = local.findForPeer(request.getClusterId());
-        if (replica == null) {
+        if (replica == null || (local.isFirst(replica) && !request.getUri().equals(Forwarder.PROBE_PAGE))) {
             observer.onError(NOT_HERE.asRuntimeException());
             return;
         }
@@ -128,6 +128,10 @@ public final class ForwardingService implements BindableService {
         var method = replica.method(origin.getMethod());
         if (method == null) {
             peer.close(ServedKeyspace.missing(origin.getMethod()), verdict(ANSWERED));
+            return new ServerCall.Listener<>() {};
+        }
+        if (local.isFirst(replica) && !Diversions.isDivertible(method.getMethodDescriptor())) {
+            peer.close(NOT_HERE, verdict(DECLINED));
             return new ServerCall.Listener<>() {};
         }
         var thread = threads.get(Math.floorMod(turn.getAndIncrement(), threads.size()));

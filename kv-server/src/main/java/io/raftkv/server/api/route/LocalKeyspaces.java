@@ -2,12 +2,13 @@ package io.raftkv.server.api.route;
 
 import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.config.ClientLimits;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas on this machine that serve clients, without the first keyspace. Their calls are limited together, and
+ * The replicas on this machine that serve clients. The calls of those besides the first are limited together, and
  * also for each keyspace, so none can take the share of all others or of the first. Thread-safe.
  */
 public final class LocalKeyspaces {
@@ -15,6 +16,7 @@ public final class LocalKeyspaces {
     private final Map<Long, ServedKeyspace> byClusterId = new ConcurrentHashMap<>();
     private final ClientLimits limits;
     private final OpenCalls calls;
+    private volatile @Nullable ServedKeyspace first;
     private volatile boolean isStopping;
 
     /** Without any replica. */
@@ -33,6 +35,21 @@ public final class LocalKeyspaces {
             byClusterId.remove(keyspace.clusterId());
             keyspace.calls().endAll();
         };
+    }
+
+    /** Lets other members divert calls of the first keyspace to this one. Returns a limit for the calls that this one diverts. */
+    OpenCalls serveFirst(ServedKeyspace keyspace) {
+        first = keyspace;
+        byClusterId.put(keyspace.clusterId(), keyspace);
+        return new OpenCalls(limits, "the first keyspace, passed on to other members");
+    }
+
+    boolean isFirst(ServedKeyspace keyspace) {
+        return keyspace.equals(first);
+    }
+
+    Collection<ServedKeyspace> all() {
+        return byClusterId.values();
     }
 
     /** A new limit of the size that one keyspace has. */

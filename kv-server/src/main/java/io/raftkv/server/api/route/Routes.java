@@ -49,10 +49,13 @@ public final class Routes {
     private final RoutingTable table;
     private final LocalKeyspaces local;
     private final Forwarder forwarder;
+    private final Diversions diversions;
     private final ServerInterceptor observer;
 
     /** Limits the calls that wait until this machine knows whether their keyspace exists. */
     private final OpenCalls unknown;
+
+    private final OpenCalls divertedOfFirst;
 
     /**
      * The routes of one machine.
@@ -74,6 +77,8 @@ public final class Routes {
         this.forwarder = forwarder;
         this.observer = observer;
         this.unknown = local.limitFor("unknown keyspaces");
+        this.diversions = new Diversions(table, local, forwarder);
+        this.divertedOfFirst = local.serveFirst(first);
     }
 
     /**
@@ -105,20 +110,27 @@ public final class Routes {
         return first.calls().largeRequests();
     }
 
+    /** Must be called every {@link Diversions#INTERVAL}. Returns whether the first keyspace is better served by other members. */
+    public boolean updateDiversions() {
+        return diversions.update(first);
+    }
+
     /** Ends all streams, and accepts no more calls from other machines. */
     public void beginStop() {
         first.calls().endStreams();
+        divertedOfFirst.endStreams();
         local.beginStop();
     }
 
-    /** Whether a call of a hosted keyspace is open. It may have come from another machine. */
-    public boolean hasHostedCalls() {
-        return !local.calls().isIdle();
+    /** Whether a call is open. It may have come from another machine. */
+    public boolean hasOpenCalls() {
+        return !local.calls().isIdle() || !first.calls().isIdle();
     }
 
     /** Ends all calls, and rejects new ones. */
     public void endAll() {
         first.calls().endAll();
+        divertedOfFirst.endAll();
         local.calls().endAll();
     }
 
@@ -135,7 +147,7 @@ public final class Routes {
             name = selector.choose(
                     domain.isEmpty() ? null : authorityOf(call, headers), names == null ? List.of() : names);
             if (name.equals(Catalog.FIRST_NAME)) {
-                return ofFirst.startCall(call, headers);
+                return diversions.start(first, call, headers, ofFirst, () -> List.of(divertedOfFirst));
             }
             keyspace = find(name, isCaughtUp);
         } catch (StatusException refused) {
@@ -163,7 +175,8 @@ public final class Routes {
                 : here(keyspace);
         var named = names == null ? call : repeating(name, call);
         return here != null
-                ? here.start(named, headers)
+                ? diversions.start(
+                        here, named, headers, here::start, () -> List.of(forwarder.limitOf(keyspace), local.calls()))
                 : local.calls()
                         .interceptCall(named, headers, (open, same) -> forwarder.forward(keyspace, open, headers));
     }

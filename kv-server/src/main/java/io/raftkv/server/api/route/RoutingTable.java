@@ -98,6 +98,17 @@ public final class RoutingTable {
                 .toList();
     }
 
+    /** The peer URLs of the other machines with a replica of the keyspace that has this cluster id, which may be the first. */
+    List<String> otherReplicasOf(long id) {
+        var status = node.status();
+        var urls = id == clusterId
+                ? status.configuration().voters().stream().flatMap(voter -> addressesOf(voter).stream())
+                : store.catalog().keyspaces().stream()
+                        .filter(keyspace -> clusterIdOf(keyspace) == id)
+                        .flatMap(keyspace -> peersOf(keyspace.group()).stream());
+        return urls.filter(url -> !addressesOf(status.self()).contains(url)).toList();
+    }
+
     /** The peer URLs of a machine; empty if it is not a member. */
     public List<Url> peerUrlsOf(long machine) {
         return addressesOf(machine).stream()

@@ -10,6 +10,7 @@ import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.api.admission.RequestReader;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.observe.HttpEndpoints;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServedKeyspace {
     private final long clusterId;
     private final Supplier<RaftStatus> status;
+    private final Supplier<Duration> diskStall;
     private final List<ServerServiceDefinition> services;
     private final HttpEndpoints pages;
     private final OpenCalls calls;
@@ -32,16 +34,19 @@ public final class ServedKeyspace {
      *
      * @param clusterId the id by which clients know the keyspace
      * @param status that of the replica's node
+     * @param diskStall see {@link io.raftkv.raft.node.RaftNode#diskStall}
      * @param services with all their interceptors, among them {@code calls}
      */
     public ServedKeyspace(
             long clusterId,
             Supplier<RaftStatus> status,
+            Supplier<Duration> diskStall,
             List<ServerServiceDefinition> services,
             HttpEndpoints pages,
             OpenCalls calls) {
         this.clusterId = clusterId;
         this.status = status;
+        this.diskStall = diskStall;
         this.services = List.copyOf(services);
         this.pages = pages;
         this.calls = calls;
@@ -93,14 +98,28 @@ public final class ServedKeyspace {
         return Status.UNIMPLEMENTED.withDescription("only the first keyspace serves " + method);
     }
 
+    boolean isMember() {
+        var current = status.get();
+        return current.configuration().contains(current.self());
+    }
+
     /** Whether the replica has caught up. A new one gets its vote only then. */
     boolean isVoter() {
         var current = status.get();
         return current.configuration().isVoter(current.self());
     }
 
-    /** Whether another machine should send its clients here. Without a leader, another replica may be better. */
+    /** Whether another machine should send its clients here. */
     boolean acceptsForwarding() {
-        return isVoter() && status.get().leader() != 0;
+        return isVoter() && !isImpaired();
+    }
+
+    /** Whether requests would have to wait here, because the replica knows no leader, or its disk is stalled. */
+    boolean isImpaired() {
+        return isDiskStalled() || status.get().leader() == 0;
+    }
+
+    boolean isDiskStalled() {
+        return !diskStall.get().isZero();
     }
 }

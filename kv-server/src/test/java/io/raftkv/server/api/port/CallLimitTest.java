@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
@@ -159,6 +162,22 @@ class CallLimitTest {
         first.onNext(PutResponse.getDefaultInstance());
         first.onCompleted();
         await().ignoreExceptions().untilAsserted(this::read);
+    }
+
+    @Test
+    void callThatItsClientHasAbandonedIsNotLoggedAsALackOfMemory() throws InterruptedException {
+        var answer = KVGrpc.newFutureStub(channel).put(PutRequest.getDefaultInstance());
+        var call = (ServerCallStreamObserver<PutResponse>) puts.take();
+        answer.cancel(true);
+        await().atMost(Duration.ofMinutes(1)).until(call::isCancelled);
+
+        try (var log = new LoggedLines(CallLimit.class, Level.WARN)) {
+            call.onError(Status.RESOURCE_EXHAUSTED
+                    .withDescription(KvError.ANSWER_TOO_LARGE.text())
+                    .asException());
+
+            assertThat(log.lines()).isEmpty();
+        }
     }
 
     @Test

@@ -6,6 +6,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.api.route.LocalKeyspaces;
 import io.raftkv.server.api.route.Routes;
@@ -56,7 +59,14 @@ public final class TestPorts {
         };
         return new Routes(
                 "",
-                new ServedKeyspace(1, () -> null, limited, pages, calls),
+                new ServedKeyspace(
+                        1,
+                        () -> new RaftStatus(
+                                1, RoleName.LEADER, 1, 1, 1, 0, 0, 0, Configuration.of(List.of(1L)), true, List.of()),
+                        () -> Duration.ZERO,
+                        limited,
+                        pages,
+                        calls),
                 new RoutingTable(1, List.of(), new FirstKeyspace(null, null, null)),
                 new LocalKeyspaces(limits),
                 null,
