@@ -20,7 +20,7 @@ final class RestartGrowth {
     private static final int VALUE_BYTES = 1 << 10;
     private static final int VALUES_PER_MIB = (1 << 20) / VALUE_BYTES;
 
-    /** Used only without load, because a leader steps down if its disk stalls for the election timeout. */
+    /** Used only without load, because a leader hands over if its disk stalls for the election timeout. */
     private static final List<String> NO_WAITING = List.of("--heartbeat-interval=10", "--election-timeout=50");
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

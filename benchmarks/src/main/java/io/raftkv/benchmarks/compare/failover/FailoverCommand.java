@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,7 +42,7 @@ public final class FailoverCommand implements Callable<Integer> {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @Option(names = "--runs", description = "number of kills (default: ${DEFAULT-VALUE})")
+    @Option(names = "--runs", description = "number of kills, or of rounds with --faults (default: ${DEFAULT-VALUE})")
     private int runs = 10;
 
     @Option(
@@ -74,6 +75,15 @@ public final class FailoverCommand implements Callable<Integer> {
             description = "directory for the results (default: benchmarks/target/failover)")
     private @Nullable Path out;
 
+    @Option(
+            names = "--faults",
+            split = ",",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description =
+                    "instead, send 100 puts a second while these faults last, to raft-kv and to etcd if it is on the PATH (without names, all: ${COMPLETION-CANDIDATES})")
+    private @Nullable List<LastingFault> faults;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -99,10 +109,13 @@ public final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         check();
+        var flags = List.of("--election-timeout=" + electionTimeoutMillis);
+        if (faults != null) {
+            return compareOutages(faults.isEmpty() ? List.of(LastingFault.values()) : faults, flags);
+        }
         ComparedServers.prepare(target);
         List<Failover> failovers = new ArrayList<>();
         ReadBack readBack;
-        var flags = List.of("--election-timeout=" + electionTimeoutMillis);
         try (var servers = ComparedServers.start(target, SERVERS, flags);
                 var reader = new KvClient(clientOf(servers).requestTimeout(TIMEOUT));
                 var asker = new KvClient(clientOf(servers));
@@ -117,6 +130,25 @@ public final class FailoverCommand implements Callable<Integer> {
             readBack = ReadBack.of(reader, load.end());
         }
         return report(failovers, readBack);
+    }
+
+    private int compareOutages(List<LastingFault> chosen, List<String> flags) throws IOException, InterruptedException {
+        var given = requireNonNull(spec).commandLine().getParseResult();
+        if (Stream.of("--clients", "--target", "--warmup").anyMatch(given::hasMatchedOption)) {
+            throw refused("--faults has its own load and servers; omit --clients, --target and --warmup");
+        }
+        var comparison = new OutageComparison(ServerKind.present(), chosen);
+        for (int round = 1; round <= runs; round++) {
+            System.err.println("round " + round + "/" + runs);
+            comparison.runRound(flags);
+        }
+        System.out.print(comparison.write(directory()));
+        System.err.println("failover: written to " + directory());
+        return CommandLine.ExitCode.OK;
+    }
+
+    private Path directory() {
+        return out == null ? Surroundings.target().resolve("failover") : out.toAbsolutePath();
     }
 
     private static KvClientConfig clientOf(ComparedServers servers) {
@@ -182,7 +214,7 @@ public final class FailoverCommand implements Callable<Integer> {
         String heading = target.title() + ": leader of three killed with SIGKILL " + runs + " times, " + clients
                 + " clients that put new keys, values of 256 B, election timeout " + electionTimeoutMillis + " ms. "
                 + Surroundings.describe() + ".";
-        var directory = out == null ? Surroundings.target().resolve("failover") : out.toAbsolutePath();
+        var directory = directory();
         String name = target == ServerKind.RAFTKV ? "failover" : "failover-etcd";
         var report = new FailoverReport(heading, Duration.ofMillis(electionTimeoutMillis), failovers, readBack);
         System.out.print(report.write(name, directory));

@@ -2,6 +2,7 @@ package io.raftkv.benchmarks.compare.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.benchmarks.compare.kv.ServerKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,16 @@ class FailoverReportTest {
         var report = new FailoverReport("heading", Duration.ofSeconds(1), failovers, new ReadBack(1, 0));
 
         assertThat(report.markdown()).contains("| back to half the rate after ms | 1400 | 1500 | – |");
+    }
+
+    @Test
+    void anOutageThatNeverEndsCountsUntilTheLastPut() {
+        var puts = List.of(
+                new PacedPuts.Put(0, 50, true), new PacedPuts.Put(10, 12, true), new PacedPuts.Put(900, 901, false));
+        var run = new OutageComparison.Run(ServerKind.RAFTKV, LastingFault.KILL, puts);
+
+        assertThat(run.failed()).isEqualTo(1);
+        assertThat(run.pauseMillis()).isEqualTo(850);
     }
 
     @Test
