@@ -119,11 +119,15 @@ final class Mutants {
                             "proposals sent to a lost leader are proposed again (retried-write-twice)",
                             Trial.of("append", "primaries+slow-link"),
                             10,
+                            ofCore(
+                                    "node.request.ClientRequests",
+                                    "if (loss == LeaderTracker.Loss.STEPPED_DOWN) {",
+                                    "{"),
                             ofCore("node.request.PendingProposals", LOSES_LEADER, "held.add(lost);"))
                     .foundBy(3),
             Mutant.of(
                             "proposals sent to a lost leader are reported as failed",
-                            Trial.of("set", "duplicate+partition-half").seconds(60),
+                            Trial.of("append", "primaries+slow-link"),
                             10,
                             ofCore(
                                     "node.request.PendingProposals",

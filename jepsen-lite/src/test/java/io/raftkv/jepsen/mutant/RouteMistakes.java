@@ -43,7 +43,7 @@ final class RouteMistakes {
                                     "api.route.Relay",
                                     "if (ForwardingService.DECLINED.equals(verdict)) {",
                                     "if (verdict == null || ForwardingService.DECLINED.equals(verdict)) {"))
-                    .foundBy(11),
+                    .foundBy(17),
             Mutant.of(
                     "a forwarded watch gets only its first response",
                     keyspaces("none").seconds(4),
