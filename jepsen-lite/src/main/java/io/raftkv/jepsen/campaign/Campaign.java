@@ -329,7 +329,8 @@ public final class Campaign {
         if (within != null && elapsed().compareTo(nextLine) >= 0) {
             nextLine = elapsed().plus(BETWEEN_LINES);
             report.err()
-                    .println(elapsed().toSeconds() + " s of " + within.toSeconds() + " s: " + tally.counts()
+                    .println(elapsed().toSeconds() + " s of " + within.toSeconds() + " s: "
+                            + (last == null ? "no run has ended yet" : tally.counts())
                             + (isTimeUp() || violation != null ? "; finishing the runs that have begun" : ""));
         }
     }
@@ -387,9 +388,10 @@ public final class Campaign {
             report.out().println("the last run that showed too little was " + tally.lastDoubt());
         }
         if (tally.good() > 0 && tally.good() < FEW_RUNS) {
-            report.out()
-                    .println("little was tested: some bugs take " + FEW_RUNS
-                            + " runs or more to show; search for longer with --within, or on a less busy machine");
+            String warning = "little was tested: some bugs take " + FEW_RUNS
+                    + " runs or more to show; search for longer with --within, or on a less busy machine";
+            report.out().println(warning);
+            ci.addNote(warning);
         }
     }
 }

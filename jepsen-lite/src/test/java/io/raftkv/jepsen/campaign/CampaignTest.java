@@ -67,7 +67,7 @@ class CampaignTest {
             throws Exception {
         assertThat(search(Duration.ZERO, requiresPlan)).isEqualTo(expected);
         assertThat(headline()).endsWith("left untried: faults (pause, restart)");
-        assertThat(directory.resolve("summary.md")).content().contains("(pause, restart)</h3>");
+        assertThat(directory.resolve("summary.md")).content().contains("(pause, restart)</h3>", "little was tested");
         assertThat(directory.resolve("junit.xml")).content().contains("errors=\"" + errors);
     }
 
@@ -170,7 +170,7 @@ class CampaignTest {
         assertThatThrownBy(() -> campaign.search(slow, new Draw(null, null)::test, 1))
                 .hasMessage("enough");
 
-        assertThat(output.toString()).startsWith("11 s of 600 s: 0 of 0 runs");
+        assertThat(output.toString()).startsWith("11 s of 600 s: no run has ended yet");
     }
 
     @Test
