@@ -112,7 +112,6 @@ class SharedRocksTest {
             put(stores.getLast(), List.of("01"), 1);
         }
         stores.forEach(OrderedStore::flush);
-        long version = filesVersion();
         assertThat(rocks.database().db().getLiveFilesMetaData()).hasSize(2);
         rocks.flushIfSpaceAllows();
         put(stores.getFirst(), List.of("02"), 1);
@@ -121,7 +120,9 @@ class SharedRocksTest {
             put(store, List.of("02"), 1);
             store.close();
         }
-        assertThat(filesVersion()).isEqualTo(version);
+        assertThat(rocks.database().sum("rocksdb.num-entries-active-mem-table"))
+                .as("the writes that no flush has taken")
+                .isEqualTo(1 + stores.size());
         rocks.close();
         open();
         assertThat(rocks.ids()).hasSize(100);
@@ -277,10 +278,6 @@ class SharedRocksTest {
         rocks.close();
         directory = image;
         rocks = SharedRocks.open(image);
-    }
-
-    private long filesVersion() {
-        return rocks.database().sum("rocksdb.current-super-version-number");
     }
 
     private TreeSet<Long> regionsWithKeys() {
