@@ -138,7 +138,7 @@ final class Connections implements AutoCloseable {
      */
     void cancelUnlessConnected(ManagedChannel channel, ClientCall<?, ?> call, Departure departure) {
         environment.schedule(dialNanos, () -> {
-            if (!departure.isPossible()) {
+            if (departure.withdraw()) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(dialNanos);
                 call.cancel(
                         channel.getState(false) == ConnectivityState.READY // so it waits in KeyspaceCheck

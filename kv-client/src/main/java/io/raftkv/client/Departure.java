@@ -1,9 +1,12 @@
 package io.raftkv.client;
 
 import io.grpc.Attributes;
+import io.grpc.CallCredentials;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.raftkv.common.Internal;
+import java.util.concurrent.Executor;
 
 /**
  * A tracer for safe retries. Observes whether a call may have left this process, and whether its server says that it
@@ -24,6 +27,10 @@ public final class Departure extends ClientStreamTracer.Factory {
     private volatile boolean possible;
     private volatile boolean withoutEffect;
 
+    // Guarded by this object's lock. At most one of them is true.
+    private boolean hasPassedGate;
+    private boolean isWithdrawn;
+
     /** For one call that has not started yet. */
     public Departure() {}
 
@@ -41,6 +48,41 @@ public final class Departure extends ClientStreamTracer.Factory {
     }
 
     /**
+     * Decides that the call will not be sent, unless it is too late for that. Cancelling alone is not enough: if the connection
+     * becomes ready at the same moment, the outcome of a write is unknown. Only a call with the {@link #gate} is held back.
+     *
+     * @return whether the caller should cancel the call
+     */
+    synchronized boolean withdraw() {
+        isWithdrawn |= !hasPassedGate && !possible;
+        return isWithdrawn;
+    }
+
+    private synchronized boolean passGate() {
+        hasPassedGate = !isWithdrawn;
+        return hasPassedGate;
+    }
+
+    private synchronized void forgetStream() {
+        possible = false;
+        hasPassedGate = false;
+    }
+
+    /** Stops a withdrawn call. gRPC asks for credentials when it has a connection, just before it creates the stream. */
+    CallCredentials gate() {
+        return new CallCredentials() {
+            @Override
+            public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
+                if (passGate()) {
+                    applier.apply(new Metadata());
+                } else {
+                    applier.fail(Status.CANCELLED.withDescription("connecting took longer than the dial timeout"));
+                }
+            }
+        };
+    }
+
+    /**
      * Called for each stream of the call. gRPC makes a transparent retry only if no server has processed the previous stream,
      * as when it has crossed the GOAWAY of a server that stops (RFC 9113, 8.7). So that stream no longer counts. After a
      * retry that a service config has caused, an even earlier stream may have been processed.
@@ -48,7 +90,7 @@ public final class Departure extends ClientStreamTracer.Factory {
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
         if (info.isTransparentRetry() && info.getPreviousAttempts() == 0) {
-            possible = false;
+            forgetStream();
         }
         return new ClientStreamTracer() {
             @Override

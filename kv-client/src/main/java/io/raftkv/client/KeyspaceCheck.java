@@ -6,6 +6,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.CompositeCallCredentials;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
@@ -52,8 +53,10 @@ final class KeyspaceCheck implements ClientInterceptor {
         if (name.equals(FIRST) && BackupGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             return channel.newCall(method, options);
         }
-        return new SimpleForwardingClientCall<>(
-                channel.newCall(method, options.withCallCredentials(new Gate(channel)))) {
+        CallCredentials next = options.getCredentials();
+        CallCredentials gates =
+                next == null ? new Gate(channel) : new CompositeCallCredentials(new Gate(channel), next);
+        return new SimpleForwardingClientCall<>(channel.newCall(method, options.withCallCredentials(gates))) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
                 super.start(new Echo<>(listener, this), headers);
