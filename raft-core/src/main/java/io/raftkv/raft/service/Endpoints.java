@@ -36,7 +36,7 @@ final class Endpoints {
     private static final int WINDOW_BYTES = 1 << 20;
 
     /** How long an attempt may take. It doubles after each timeout, so that a slow request still gets its answer. */
-    static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofMillis(1_500);
 
     /** A last attempt with less time would turn a clear refusal into an unknown outcome. */
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(500);
