@@ -2,6 +2,7 @@ package io.raftkv.server.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,12 +10,16 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
+import io.raftkv.client.Credentials;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.Put;
+import io.raftkv.client.TlsConfig;
 import io.raftkv.client.Watch;
 import io.raftkv.client.ctl.Kvctl;
+import io.raftkv.raft.tls.SelfSigned;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -58,9 +63,7 @@ class KeepServingIT {
                         .until(() -> page(sick, "/readyz").equals("ok"));
                 var watcher = atSick.watch(Watch.of("key"));
 
-                Path mark = Files.createFile(
-                        markOf(sick),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                Path mark = hangDiskOf(sick);
                 ofFirst.put("other", "1");
                 atHealthy.put("key", "new");
 
@@ -119,6 +122,51 @@ class KeepServingIT {
         }
     }
 
+    /** The members' certificate names the user root, whose permissions a call must not gain when it is passed on. */
+    @Test
+    void callThatIsPassedOnOverTlsKeepsItsUser() throws Exception {
+        Path cert = processes.directory().resolve("cert");
+        Path key = processes.directory().resolve("key");
+        SelfSigned.create("CN=root", List.of("127.0.0.1"), Duration.ofDays(1)).write(cert, key);
+        var members = TestMember.several(3, processes.directory());
+        var build = withSlowDisks();
+        for (TestMember member : members) {
+            var flags = new ArrayList<>(member.flags(
+                    members, "--bcrypt-cost=4", "--peer-client-cert-auth", "--peer-trusted-ca-file=" + cert));
+            flags.replaceAll(flag -> flag.replace("http://", "https://"));
+            for (String port : List.of("--", "--peer-")) {
+                flags.addAll(List.of(port + "cert-file=" + cert, port + "key-file=" + key));
+            }
+            processes.start(build, member.name(), flags);
+        }
+        TestMember sick = members.getFirst();
+        var config = configOf(sick).tls(TlsConfig.trusting(cert));
+        try (var anybody = KvClient.withSession(config);
+                var root = KvClient.withSession(config.credentials("root", "secret"));
+                var guest = new KvClient(config.credentials("guest", "secret"));
+                var atHealthy = KvClient.withSession(configOf(members.getLast())
+                        .tls(TlsConfig.trusting(cert))
+                        .credentials("root", "secret"))) {
+            anybody.put("key", "first");
+            anybody.auth().addUser(new Credentials("root", "secret"));
+            anybody.auth().addUser(new Credentials("guest", "secret"));
+            anybody.auth().addRole("root");
+            anybody.auth().grantRole("root", "root");
+            anybody.auth().enable();
+            root.put("key", "old");
+            var watcher = root.watch(Watch.of("key"));
+
+            hangDiskOf(sick);
+            atHealthy.put("key", "new");
+
+            assertThat(watcher.nextAsync()).succeedsWithin(ServerProcess.TIMEOUT);
+            root.put("key", "newer");
+            assertThat(root.get("key").first().value().toStringUtf8()).isEqualTo("newer");
+            assertThatThrownBy(() -> guest.get("key")).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> anybody.get("key")).hasMessageContaining("user name is empty");
+        }
+    }
+
     @Test
     void serverServesAndStopsAlthoughNobodyReadsItsLog() throws Exception {
         TestMember member = TestMember.several(1, processes.directory()).getFirst();
@@ -146,6 +194,12 @@ class KeepServingIT {
     private static ServerBuild wrapped(String script, Path file) {
         var build = ServerBuild.underTest();
         return new ServerBuild(build.classPath(), build.jvmFlags(), List.of("sh", "-c", script, file.toString()));
+    }
+
+    /** The disk works again when the returned file is deleted. */
+    private static Path hangDiskOf(TestMember member) throws IOException {
+        return Files.createFile(
+                markOf(member), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     private static Path markOf(TestMember member) {
