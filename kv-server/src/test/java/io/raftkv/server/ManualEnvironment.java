@@ -29,6 +29,11 @@ public final class ManualEnvironment implements Environment {
         }
     }
 
+    /** Gives each loop one turn. */
+    public void runOnce() {
+        loops.forEach(this::hasMore);
+    }
+
     /** Runs a loop, and returns whether it has to run again now. A wake from outside a run changes nothing. */
     private boolean hasMore(LoopBody loop) {
         isWoken = false;

@@ -30,9 +30,6 @@ final class Deliveries {
 
     private static final int MAX_EVENTS = 1_000;
 
-    /** The number of watches that read the history together while they are behind. */
-    private static final int BEHIND_TOGETHER = 512;
-
     /**
      * The number of reads of the history in one turn of the loop. After that, other watches and requests are served
      * first.
@@ -50,8 +47,7 @@ final class Deliveries {
 
     private final AtomicInteger countUpToDate = new AtomicInteger();
 
-    /** Watches that need older events and whose clients accept them. The first one is served next. */
-    private final Set<OpenWatch> behind = new LinkedHashSet<>();
+    private final UnsyncedWatches behind = new UnsyncedWatches();
 
     /** Streams whose clients have requested a progress report. */
     private final Set<WatchStream> askForProgress = new LinkedHashSet<>();
@@ -96,6 +92,7 @@ final class Deliveries {
     /** Adds a watch, or gives it a new position after it was served. */
     void place(OpenWatch watch) {
         if (watch.next() > served) {
+            behind.remove(watch);
             watch.setUpToDate(true);
             countUpToDate.incrementAndGet();
             upToDate.add(watch);
@@ -125,7 +122,7 @@ final class Deliveries {
      */
     void unblock(WatchStream stream) {
 
-        behind.addAll(stream.blocked());
+        stream.blocked().forEach(behind::add);
         stream.blocked().clear();
     }
 
@@ -170,8 +167,7 @@ final class Deliveries {
         long compactedRevision = store.state().compactedRevision();
         var together = new WatchGroups();
         long from = Long.MAX_VALUE;
-        for (OpenWatch watch : behind.stream().limit(BEHIND_TOGETHER).toList()) {
-            behind.remove(watch);
+        for (OpenWatch watch : behind.nextGroup(MAX_EVENTS)) {
             if (watch.next() < compactedRevision) {
                 open.cancelCompacted(watch, compactedRevision);
             } else {
@@ -188,8 +184,7 @@ final class Deliveries {
     private void serveBehind(WatchGroups together, long from) {
         try (var past = history(from, together)) {
             if (past.isCompacted()) {
-                behind.addAll(together.all()); // compacted since the check; the next turn cancels them
-                return;
+                return; // compacted since the check; a later turn cancels them
             }
             if (past.isTooLarge()) {
                 serveApart(together, from);
@@ -197,8 +192,11 @@ final class Deliveries {
             }
             serve(past, together);
             for (OpenWatch watch : together.all()) {
-                watch.moveTo(past.nextRevision());
-                place(watch);
+                // One that the read has not reached keeps its place in the queue.
+                if (watch.next() <= past.nextRevision() || watch.next() > served) {
+                    watch.moveTo(past.nextRevision());
+                    place(watch);
+                }
             }
         }
     }
@@ -212,8 +210,6 @@ final class Deliveries {
         for (OpenWatch watch : together.all()) {
             if (watch.next() <= revision) {
                 cancelAsTooLarge(watch);
-            } else {
-                place(watch);
             }
         }
     }

@@ -118,6 +118,10 @@ final class WatchedStore {
         environment.run();
     }
 
+    void serveOneTurn() {
+        environment.runOnce();
+    }
+
     void letPass(Duration time) {
         environment.letPass(time);
     }

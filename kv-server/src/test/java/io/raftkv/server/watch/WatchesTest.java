@@ -404,6 +404,28 @@ class WatchesTest {
     }
 
     @Test
+    void newWatchesFromTheFirstRevisionDelayThoseThatAreBehindByNoMoreThanTwoPasses() {
+        int readsPerPass = 20;
+        for (int i = 0; i < 1_000 * readsPerPass; i++) {
+            store.put("busy", "");
+        }
+        store.put("quiet", "");
+        var newcomers = store.connect();
+        other.create("quiet", from(2));
+        client.create("quiet", from(store.revision()));
+
+        for (int turn = 1; turn <= 2 * readsPerPass + 2; turn++) {
+            newcomers.create("quiet", from(2));
+            store.serveOneTurn();
+            if (turn == 2) {
+                assertThat(client.events()).hasSize(1);
+            }
+        }
+
+        assertThat(other.events()).hasSize(1);
+    }
+
+    @Test
     void refusedWatchesAreLoggedWithTheFlagOncePerMinute() {
         try (var log = new LoggedLines(OpenWatches.class)) {
             for (int i = 0; i < WatchedStore.MAX_WATCHES_PER_CONNECTION + 2; i++) {
