@@ -111,7 +111,7 @@ class CorruptionTest {
             try (var view = rocks.view();
                     var keys = view.cursor(Space.KEYS);
                     var transaction = rocks.begin()) {
-                assertThat(keys.seek(new byte[0])).isTrue();
+                assertThat(keys.seekToFirst()).isTrue();
                 byte[] value = keys.value();
                 assertThat(value).endsWith(VALUE);
                 value[value.length - 1]++;

@@ -250,8 +250,9 @@ final class RocksScenario {
             boolean isOnEntry = false;
             for (int moves = 0; moves < 10; moves++) {
                 byte[] target = bytes();
+                byte[] end = moves % 3 == 0 ? null : key;
                 Predicate<Cursor> move = switch (random.nextInt(isOnEntry ? 6 : 2)) {
-                    case 0 -> cursor -> cursor.seek(target);
+                    case 0 -> cursor -> cursor.seek(target, end);
                     case 1 -> cursor -> cursor.seekBackward(target);
                     case 2, 3 -> Cursor::next;
                     default -> Cursor::previous;

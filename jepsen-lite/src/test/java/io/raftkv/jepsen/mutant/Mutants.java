@@ -166,8 +166,8 @@ final class Mutants {
                     1,
                     ofServer(
                             "mvcc.KeyScan",
-                            "found = cursor.seek(VersionKey.newestUpTo(candidate, revision));",
-                            "found = cursor.seek(VersionKey.afterAllVersions(candidate));")),
+                            "found = cursor.seek(VersionKey.newestUpTo(candidate, revision), end);",
+                            "found = cursor.seek(VersionKey.afterAllVersions(candidate), end);")),
             Mutant.of(
                             "a transaction compares only the first key of an interval",
                             Trial.of("store", "none"),

@@ -22,8 +22,8 @@ final class ProcessMistakes {
                     1,
                     ofServer(
                             "store.rocksdb.RocksTransaction",
-                            "searchable.delete(database.family(space), key);",
-                            "searchable.delete(database.family(Space.REVISIONS), key);")));
+                            "searchable().delete(database.family(space), key);",
+                            "searchable().delete(database.family(Space.REVISIONS), key);")));
 
     private ProcessMistakes() {}
 }

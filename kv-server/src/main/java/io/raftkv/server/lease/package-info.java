@@ -1,6 +1,6 @@
 /**
  * Leases: keys that are deleted when their client stops renewing them. The replicated store contains the leases and
- * their keys; this package measures the time. When a lease ends, {@code mvcc.LeaseRevocation}
+ * their keys; this package measures the time. When a lease ends, {@code mvcc.RevisionWriter}
  * deletes its keys.
  *
  * <p>Granting, renewing, revoking and ending a lease are log entries. A renewal therefore counts only when a majority

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,9 @@ public final class Compaction implements AutoCloseable {
     /** Why processing has stopped, or null. Written with the lock of {@link #waiting}. */
     private volatile @Nullable Throwable failure;
 
+    /** At first it is set, because an earlier process may have ended before it could have them dropped. */
+    private final AtomicBoolean hasLeftTombstones = new AtomicBoolean(true);
+
     private volatile long target;
     private volatile long finished;
     private volatile @Nullable Loop loop;
@@ -78,7 +82,8 @@ public final class Compaction implements AutoCloseable {
         this.migration = migration;
         this.store = store;
         this.eventsPerBatch = eventsPerBatch;
-        this.reclamation = new Reclamation(store);
+        this.reclamation = new Reclamation(store, this::recordReclaimed);
+        reclamation.restartFrom(freedBytes(view));
         this.finished = finished(view);
         this.target = StoreState.of(view).compactedRevision();
         this.walkTarget = finished;
@@ -109,6 +114,9 @@ public final class Compaction implements AutoCloseable {
         migration.merge();
         if (!freesMore) {
             reclamation.run(() -> finished == target);
+        }
+        if (!freesMore && hasLeftTombstones.getAndSet(false)) {
+            store.dropTombstones();
         }
         waitsForSpace = migrated == ValueMigration.Outcome.WAITS_FOR_SPACE;
         return countsMore || migrated == ValueMigration.Outcome.MORE;
@@ -165,7 +173,7 @@ public final class Compaction implements AutoCloseable {
     }
 
     /**
-     * The size of the versions that were freed since the start or the last {@link #reclaim}, before compression. The store
+     * The size of the versions that were freed since the last {@link #reclaim}, before compression. The store
      * may have reclaimed some of that by itself. Safe for use by any thread.
      */
     public long reclaimableBytes() {
@@ -217,6 +225,7 @@ public final class Compaction implements AutoCloseable {
             replacement.run();
             try (var view = store.view()) {
                 finish(finished(view));
+                reclamation.restartFrom(freedBytes(view));
                 target = StoreState.of(view).compactedRevision();
                 walkTarget = finished;
                 position = firstEventOf(finished);
@@ -263,20 +272,18 @@ public final class Compaction implements AutoCloseable {
                 var revisions = view.cursor(Space.REVISIONS);
                 var keys = view.cursor(Space.KEYS);
                 var transaction = store.begin()) {
-            boolean found = revisions.seek(position.encode());
-            for (long work = 0;
-                    work < (long) eventsPerBatch * BYTES_PER_EVENT && found && isUpTo(goal, revisions.key()); ) {
+            boolean found =
+                    revisions.seek(position.encode(), firstEventOf(goal + 1).encode());
+            for (long work = 0; work < (long) eventsPerBatch * BYTES_PER_EVENT && found; ) {
                 work += free(revisions.key(), revisions.value(), goal, keys, transaction);
                 found = revisions.next();
             }
-            boolean more = found && isUpTo(goal, revisions.key());
-            if (more) {
-                position = Revision.decode(revisions.key());
-            } else {
-                recordFinished(transaction, goal);
-            }
+            recordProgress(transaction, found ? finished : goal);
             transaction.commit();
-            return more;
+            if (found) {
+                position = Revision.decode(revisions.key());
+            }
+            return found;
         }
     }
 
@@ -284,27 +291,34 @@ public final class Compaction implements AutoCloseable {
     private long free(byte[] event, byte[] record, long goal, Cursor keys, StoreTransaction transaction) {
         var withValue = EventRecord.version(record);
         if (withValue == null) {
-            freePrevious(record, goal, keys, transaction);
+            long read = freePrevious(record, goal, keys, transaction);
             freeEvent(event, record, goal, transaction);
-            return BYTES_PER_EVENT;
+            return Math.max(BYTES_PER_EVENT, record.length + read);
         }
-        // Before a first version there was at most a tombstone, which its own event has freed.
-        if (withValue.version() == 1) {
-            return record.length;
-        }
-        freePrevious(withValue.key(), goal, keys, transaction);
-        return BYTES_PER_EVENT + (long) record.length;
+        return isFirst(withValue)
+                ? record.length
+                : BYTES_PER_EVENT + freePrevious(withValue.key(), goal, keys, transaction) + record.length;
     }
 
-    private void freePrevious(byte[] versionKey, long goal, Cursor keys, StoreTransaction transaction) {
-        boolean found = keys.seek(versionKey);
+    /** Before a first version there was at most a tombstone, which its own event has freed. */
+    private static boolean isFirst(StoredVersion version) {
+        return !VersionKey.isTombstone(version.key()) && version.version() == 1;
+    }
+
+    /** Returns the number of bytes read. The cursor needs no end, because any version but a first one is followed by its predecessor. */
+    private long freePrevious(byte[] versionKey, long goal, Cursor keys, StoreTransaction transaction) {
+        long read = 0;
+        boolean found = keys.seek(versionKey, null);
         if (found && Arrays.equals(keys.key(), versionKey)) {
-            found = keys.next();
+            var own = new StoredVersion(versionKey, keys.value());
+            read += versionKey.length + own.stored().length;
+            found = !isFirst(own) && keys.next();
         }
         if (found) {
             byte[] older = keys.key();
             if (VersionKey.sameUserKey(older, versionKey) && VersionKey.main(older) < goal) {
                 var version = new StoredVersion(older, keys.value());
+                read += older.length + version.stored().length;
                 reclamation.freed(version.sizeInBytes());
                 transaction.delete(Space.KEYS, older);
                 if (version.isSeparate()) {
@@ -312,6 +326,7 @@ public final class Compaction implements AutoCloseable {
                 }
             }
         }
+        return read;
     }
 
     private static void freeEvent(byte[] event, byte[] versionKey, long goal, StoreTransaction transaction) {
@@ -326,6 +341,7 @@ public final class Compaction implements AutoCloseable {
     private void finish(long revision) {
         synchronized (waiting) {
             finished = revision;
+            hasLeftTombstones.set(true);
             Iterator<CompletableFuture<Void>> done =
                     waiting.headMap(revision + 1).values().iterator();
             while (done.hasNext()) {
@@ -340,13 +356,28 @@ public final class Compaction implements AutoCloseable {
         transaction.put(Space.META, FINISHED_KEY, BigEndian.of(revision));
     }
 
+    /** Includes {@link #reclaimableBytes}, so that they do not count against the quota after a restart. Earlier releases ignore them. */
+    private void recordProgress(StoreTransaction transaction, long revision) {
+        transaction.put(Space.META, FINISHED_KEY, BigEndian.of(revision, reclamation.freedBytes()));
+    }
+
+    private void recordReclaimed() {
+        synchronized (contents) {
+            try (var transaction = store.begin()) {
+                recordProgress(transaction, finished);
+                transaction.commit();
+            }
+        }
+    }
+
+    private static long freedBytes(ReadView view) {
+        byte[] recorded = view.get(Space.META, FINISHED_KEY);
+        return recorded == null || recorded.length == Long.BYTES ? 0 : BigEndian.getLong(recorded, Long.BYTES);
+    }
+
     private static long finished(ReadView view) {
         byte[] recorded = view.get(Space.META, FINISHED_KEY);
         return recorded == null ? StoreState.NEVER_COMPACTED : BigEndian.getLong(recorded, 0);
-    }
-
-    private static boolean isUpTo(long goal, byte[] event) {
-        return Revision.decode(event).main() <= goal;
     }
 
     private static Revision firstEventOf(long main) {

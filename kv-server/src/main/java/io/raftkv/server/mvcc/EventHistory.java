@@ -23,12 +23,15 @@ public final class EventHistory implements AutoCloseable {
     /** The objects of an event, besides its key and value. */
     private static final int EVENT_BYTES = 200;
 
+    /** Reading so much counts as one more event, so that passing long unwanted ones ends a part, too. */
+    private static final int READ_BYTES_PER_EVENT = 16 << 10;
+
     /**
      * What to read.
      *
      * @param maxEvents after this many events, wanted or not, no further revision is added
      * @param maxBytes the most memory for the wanted events of one revision; see {@link #isTooLarge}
-     * @param isWanted the others may be left out
+     * @param isWanted the others may be left out. It must not look at the value, which is not read yet
      */
     public record Wanted(int maxEvents, long maxBytes, Predicate<PastEvent> isWanted) {}
 
@@ -69,15 +72,20 @@ public final class EventHistory implements AutoCloseable {
             long last = from;
             long count = 0;
             long bytes = 0;
-            for (boolean found = revisions.seek(Revision.firstOf(from).encode()); found; found = revisions.next()) {
+            for (boolean found = revisions.seek(Revision.firstOf(from).encode(), null);
+                    found;
+                    found = revisions.next()) {
                 long main = Revision.decode(revisions.key()).main();
                 if (main != last && (count >= wanted.maxEvents() || bytes >= ENOUGH_BYTES)) {
                     return last;
                 }
-                var version = stored(opened, revisions.value());
-                var event = new PastEvent(this, version);
-                if (wanted.isWanted().test(event)) {
-                    events.add(event);
+                byte[] record = revisions.value();
+                var withValue = EventRecord.version(record);
+                var withoutValue =
+                        new StoredVersion(withValue == null ? record : withValue.key(), StoredVersion.TOMBSTONE);
+                if (wanted.isWanted().test(new PastEvent(this, withoutValue))) {
+                    var version = withValue == null ? stored(opened, record) : withValue;
+                    events.add(new PastEvent(this, version));
                     bytes += EVENT_BYTES + 2L * version.key().length + version.stored().length;
                 }
                 if (bytes > wanted.maxBytes()) {
@@ -85,19 +93,14 @@ public final class EventHistory implements AutoCloseable {
                     isTooLarge = main == from;
                     return main - 1;
                 }
-                count++;
+                count += 1 + record.length / READ_BYTES_PER_EVENT;
                 last = main;
             }
             return revision;
         }
     }
 
-    private static StoredVersion stored(ReadView view, byte[] record) {
-        var withValue = EventRecord.version(record);
-        if (withValue != null) {
-            return withValue;
-        }
-        byte[] versionKey = record;
+    private static StoredVersion stored(ReadView view, byte[] versionKey) {
         byte[] stored = view.get(Space.KEYS, versionKey);
         if (stored == null) {
             throw new DamagedStoreException("the store is damaged: an event of revision " + VersionKey.main(versionKey)

@@ -81,7 +81,7 @@ public final class EventRecord {
             }
             byte[] key = written.encode();
             isOnEntry = (isOnEntry && events.next() && Arrays.equals(events.key(), key))
-                    || (events.seek(key) && Arrays.equals(events.key(), key));
+                    || (events.seek(key, null) && Arrays.equals(events.key(), key));
             return required(isOnEntry ? events.value() : null, written);
         }
 

@@ -30,6 +30,11 @@ public record Interval(ByteString key, ByteString rangeEnd) {
         return new Interval(key, end.equals(NO_END) ? UNBOUNDED : end);
     }
 
+    /** The next possible key. */
+    static ByteString keyAfter(ByteString key) {
+        return key.concat(LOWEST_SUFFIX);
+    }
+
     /** Compares an end, which may be {@link #NO_END}, with a key. */
     public static int compareEnd(ByteString end, ByteString key) {
         return end.equals(NO_END) ? 1 : ORDER.compare(end, key);
@@ -43,7 +48,7 @@ public record Interval(ByteString key, ByteString rangeEnd) {
     /** The first key after this interval, or {@link #NO_END}. */
     public ByteString endKey() {
         if (isSingleKey()) {
-            return key.concat(LOWEST_SUFFIX);
+            return keyAfter(key);
         }
         return isUnbounded() ? NO_END : rangeEnd;
     }
@@ -59,7 +64,7 @@ public record Interval(ByteString key, ByteString rangeEnd) {
 
     /** The part of this interval after one of its keys. */
     Interval after(ByteString last) {
-        return new Interval(last.concat(LOWEST_SUFFIX), isSingleKey() ? endKey() : rangeEnd);
+        return new Interval(keyAfter(last), isSingleKey() ? endKey() : rangeEnd);
     }
 
     /** A position in {@link Space#KEYS} before all versions of this interval that are not newer than the revision. */

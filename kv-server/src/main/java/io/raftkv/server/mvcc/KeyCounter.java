@@ -57,7 +57,7 @@ public record KeyCounter(Cursor keys, RangeCounts ranges, PageCounts counts) {
 
     /** Counts the keys of an interval, up to {@code max}. */
     private long walk(Interval interval, long revision, long max) {
-        var scan = new KeyScan(keys, interval, revision);
+        var scan = new KeyScan(keys, interval, revision, ranges);
         long count = 0;
         while (count < max && scan.next()) {
             count++;

@@ -3,14 +3,14 @@ package io.raftkv.server.mvcc;
 import com.google.protobuf.ByteString;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the keys of an interval that exist at a revision, in ascending order, with their visible versions. A
  * single key costs one seek. Older versions of a key are skipped one by one, and after several steps with another seek,
  * so a key with a long history does not slow the scan down. Its neighbours probably have long histories, too, so the
- * scan seeks immediately for the next few keys.
+ * scan seeks immediately for the next few keys. Many deleted keys in a row cost one seek, too, once they are among the
+ * {@link KeyGaps}.
  */
 public final class KeyScan {
     private static final int STEPS_BEFORE_SEEK = 6;
@@ -20,11 +20,17 @@ public final class KeyScan {
     private final Interval interval;
     private final long revision;
     private final byte @Nullable [] end;
+    private final @Nullable RangeCounts ranges;
     private byte @Nullable [] current;
     private boolean started;
 
     /** For how many more keys the scan seeks immediately. */
     private int jumpsAtOnce;
+
+    /** How many deleted keys and gaps the current call of {@link #next} has passed, and the first possible key after them. */
+    private long deletedKeys;
+
+    private ByteString afterDeleted = ByteString.EMPTY;
 
     /**
      * A scan positioned before the interval.
@@ -33,6 +39,12 @@ public final class KeyScan {
      * @param revision the revision to read at
      */
     public KeyScan(Cursor cursor, Interval interval, long revision) {
+        this(cursor, interval, revision, null);
+    }
+
+    /** A scan that skips the known gaps, and reports others. The cursor must see the revision, and it must not be compacted. */
+    KeyScan(Cursor cursor, Interval interval, long revision, @Nullable RangeCounts ranges) {
+        this.ranges = interval.isSingleKey() ? null : ranges;
         this.cursor = cursor;
         this.interval = interval;
         this.revision = revision;
@@ -41,11 +53,23 @@ public final class KeyScan {
 
     /** Moves to the next key, or to the first one at the beginning. Returns false if there is none. */
     public boolean next() {
-        if (!started) {
-            started = true;
-            return settle(cursor.seek(interval.start(revision)));
+        if (started && interval.isSingleKey()) {
+            return false;
         }
-        return !interval.isSingleKey() && settle(leave());
+        byte[] previous = current;
+        deletedKeys = 0;
+        boolean found = settle(started ? leave() : seekStart());
+        started = true;
+        if (ranges != null && deletedKeys >= ranges.minKeysPerGap()) {
+            ByteString start = previous == null ? interval.key() : Interval.keyAfter(VersionKey.userKey(previous));
+            ranges.addGap(start, afterDeleted, deletedKeys, revision);
+        }
+        return found;
+    }
+
+    private boolean seekStart() {
+        ByteString gapEnd = ranges == null ? null : ranges.endOfGap(interval.key(), revision);
+        return cursor.seek(gapEnd == null ? interval.start(revision) : VersionKey.prefix(gapEnd), end);
     }
 
     /** The current key. */
@@ -71,7 +95,19 @@ public final class KeyScan {
             return cursor.next();
         }
         jumpsAtOnce--;
-        return cursor.seek(VersionKey.afterAllVersions(current));
+        return cursor.seek(VersionKey.afterAllVersions(current), end);
+    }
+
+    /** Moves the cursor past the current tombstone, and past the gap that it is in. */
+    private boolean leaveDeleted() {
+        if (ranges == null) {
+            return leave();
+        }
+        deletedKeys++;
+        ByteString key = userKey();
+        ByteString gapEnd = ranges.endOfGap(key, revision);
+        afterDeleted = gapEnd == null ? Interval.keyAfter(key) : gapEnd;
+        return gapEnd == null ? leave() : cursor.seek(VersionKey.prefix(gapEnd), end);
     }
 
     /** Moves from the cursor's position to the first visible version of another key. */
@@ -80,25 +116,22 @@ public final class KeyScan {
         int steps = 0;
         while (found) {
             byte[] candidate = cursor.key();
-            if (end != null && Arrays.compareUnsigned(candidate, end) >= 0) {
-                return false;
-            }
             if (current != null && VersionKey.sameUserKey(candidate, current)) {
                 if (++steps < STEPS_BEFORE_SEEK) {
                     found = cursor.next();
                 } else {
                     jumpsAtOnce = JUMPS_AT_ONCE;
-                    found = cursor.seek(VersionKey.afterAllVersions(current));
+                    found = cursor.seek(VersionKey.afterAllVersions(current), end);
                 }
             } else if (VersionKey.main(candidate) > revision) {
-                found = cursor.seek(VersionKey.newestUpTo(candidate, revision));
+                found = cursor.seek(VersionKey.newestUpTo(candidate, revision), end);
             } else {
                 current = candidate;
                 if (!VersionKey.isTombstone(candidate)) {
                     return true;
                 }
                 steps = 0;
-                found = !interval.isSingleKey() && leave();
+                found = !interval.isSingleKey() && leaveDeleted();
             }
         }
         return false;

@@ -40,7 +40,7 @@ public record KvHash(int hash, long compactedRevision, long revision) {
                 var values = new EventRecord.Reader(view)) {
             boolean isEmpty = true;
             byte[] before = null;
-            for (boolean found = keys.seek(new byte[0]); found; found = keys.next()) {
+            for (boolean found = keys.seekToFirst(); found; found = keys.next()) {
                 byte[] key = keys.key();
                 long main = VersionKey.main(key);
                 if (main <= revision) {
@@ -63,7 +63,7 @@ public record KvHash(int hash, long compactedRevision, long revision) {
     /** If a read at the revision finds nothing, etcd includes everything that the compaction has kept. */
     private static void addOld(ExternalSort checksums, Cursor keys, long compactedRevision) throws KvException {
         var retention = new KeptVersions(compactedRevision);
-        for (boolean found = keys.seek(new byte[0]); found; found = keys.next()) {
+        for (boolean found = keys.seekToFirst(); found; found = keys.next()) {
             byte[] key = keys.key();
             if (VersionKey.main(key) <= compactedRevision && retention.keeps(key) && !VersionKey.isTombstone(key)) {
                 checksums.add(checksum(new StoredVersion(key, keys.value())));

@@ -3,13 +3,16 @@ package io.raftkv.server.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.server.store.BigEndian;
+import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -62,13 +65,26 @@ public final class LeaseRecords {
     public static void forEachKey(ReadView view, long id, ByteString first, Predicate<ByteString> reader) {
         byte[] prefix = BigEndian.append(LEASED, id);
         try (var cursor = view.cursor(Space.META)) {
-            boolean found = cursor.seek(attachment(id, first));
-            while (found && cursor.hasPrefix(prefix)) {
+            boolean found = cursor.seek(attachment(id, first), Cursor.endOf(prefix));
+            while (found) {
                 byte[] key = cursor.key();
                 var userKey = UnsafeByteOperations.unsafeWrap(key, prefix.length, key.length - prefix.length);
                 found = reader.test(userKey) && cursor.next();
             }
         }
+    }
+
+    /** The {@link KeyWeight} of the keys of each lease that has some. Reads all attached keys. */
+    public static Map<Long, Long> weights(ReadView view) {
+        var weights = new HashMap<Long, Long>();
+        try (var cursor = view.scan(Space.META)) {
+            for (boolean found = cursor.seek(LEASED, Cursor.endOf(LEASED)); found; found = cursor.next()) {
+                byte[] key = cursor.key();
+                long weight = KeyWeight.of(key.length - LEASED.length - Long.BYTES);
+                weights.merge(BigEndian.getLong(key, LEASED.length), weight, Long::sum);
+            }
+        }
+        return weights;
     }
 
     /** The first key that is attached to a lease and not less than {@code from}, or null. */

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The applier adjusts a range whenever it creates or deletes a key. The latest of these changes are kept, and are taken
  * back for a count at an earlier revision. For a still earlier one, only the ranges that have not changed since are known.
- * Nothing is stored: after a start, {@link #step} counts all keys in the background. Thread-safe.
+ * Nothing is stored: after a start, {@link #step} counts all keys in the background.
+ *
+ * <p>The same changes keep the {@link KeyGaps} up to date. Thread-safe.
  */
 public final class RangeCounts {
     /** Beyond about so many ranges, they become longer instead. */
@@ -36,6 +38,16 @@ public final class RangeCounts {
     private static final int START_BYTES_PER_KEY = 8;
 
     private static final int RANGES_PER_STEP = 256;
+
+    /** After so many deletions, a range is scanned in the background, so that no client has to find its gaps. */
+    private static final int DELETIONS_PER_SCAN = 1_024;
+
+    /** Stepping over fewer deleted keys is about as fast as a seek. */
+    private static final int MIN_KEYS_PER_GAP = 8;
+
+    /** Checking so many changes takes about as long as stepping over one deleted key. */
+    private static final int CHANGES_PER_KEY = 64;
+
     private static final byte[] LOWEST_KEY = {0};
 
     /** The keys from {@code start} to the start of the next range. */
@@ -54,6 +66,9 @@ public final class RangeCounts {
         /** Its count after the last split. That is more than usual if its keys are too long to start ranges. */
         long unsplitCount;
 
+        /** Its deletions since it was last scanned. */
+        long deletions;
+
         Range(byte[] start, long changedAt) {
             this.start = start;
             this.changedAt = changedAt;
@@ -61,7 +76,11 @@ public final class RangeCounts {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Change(byte[] key, long revision, int difference) {}
+    private record Change(byte[] key, long revision, int difference) {
+        boolean isInside(byte[] start, byte @Nullable [] end) {
+            return Arrays.compareUnsigned(key, start) >= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
+        }
+    }
 
     /**
      * What is known of an interval.
@@ -73,6 +92,7 @@ public final class RangeCounts {
     private final int minKeysPerRange;
     private final long maxChangeBytes;
     private final NavigableMap<byte[], Range> ranges = new TreeMap<>(Arrays::compareUnsigned);
+    private final KeyGaps gaps;
     private final Set<Range> toSplit = new LinkedHashSet<>();
 
     /** All changes after the revision {@link #changesAfter}, oldest first. */
@@ -84,10 +104,14 @@ public final class RangeCounts {
     /** The sum of the counted ranges. */
     private long total;
 
+    /** Of all keys that were counted or created, in bytes. Deletions do not lower it. */
+    private int longestKey;
+
     /** Knows nothing yet about a store that has this revision. */
     public RangeCounts(int minKeysPerRange, long maxChangeBytes, long revision) {
         this.minKeysPerRange = minKeysPerRange;
         this.maxChangeBytes = maxChangeBytes;
+        this.gaps = new KeyGaps(maxChangeBytes, /* minAgeToJoin= */ 16L * minKeysPerRange);
         clear(revision);
     }
 
@@ -98,10 +122,12 @@ public final class RangeCounts {
         ranges.clear();
         ranges.put(all.start, all);
         toSplit.clear();
+        gaps.clear();
         changes.clear();
         changesAfter = revision;
         changeBytes = 0;
         total = 0;
+        longestKey = 0;
         splitLaterIfLong(all);
     }
 
@@ -124,11 +150,61 @@ public final class RangeCounts {
             changesAfter = oldest.revision();
         }
         if (difference > 0) {
+            gaps.split(key);
+            noteLength(key.length);
             splitLaterIfLong(range);
-        } else if (isShort(range)) {
+            return;
+        }
+        countDeletions(range, 1);
+        if (isShort(range)) {
             mergeIfShort(found, ranges.higherEntry(range.start), revision);
             mergeIfShort(ranges.lowerEntry(range.start), found, revision);
         }
+    }
+
+    private void countDeletions(Range range, long deletions) {
+        range.deletions += deletions;
+        if (range.deletions >= DELETIONS_PER_SCAN) {
+            toSplit.add(range);
+        }
+    }
+
+    /** How many deleted keys in a row are worth a call of {@link #addGap}. */
+    int minKeysPerGap() {
+        return Math.min(MIN_KEYS_PER_GAP, minKeysPerRange);
+    }
+
+    /**
+     * Records that a scan has found only so many deleted keys from {@code start} to {@code end}, exclusive, at a revision as for
+     * {@link #of}. Does nothing if checking the later changes would take longer than that scan did.
+     */
+    synchronized void addGap(ByteString start, ByteString end, long deletedKeys, long revision) {
+        if (revision < changesAfter) {
+            return; // a key may have been created there since
+        }
+        byte[] from = start.isEmpty() ? LOWEST_KEY : start.toByteArray();
+        byte[] to = end.toByteArray();
+        var created = new ArrayList<byte[]>();
+        long checked = 0;
+        for (Change change : changes.reversed()) {
+            if (change.revision() <= revision) {
+                break;
+            }
+            if (++checked > deletedKeys * CHANGES_PER_KEY) {
+                return;
+            }
+            if (change.difference() > 0 && change.isInside(from, to)) {
+                created.add(change.key());
+            }
+        }
+        gaps.add(from, to, revision);
+        created.forEach(gaps::split);
+    }
+
+    /** See {@link KeyGaps#end}; the revision is as for {@link #of}. */
+    synchronized @Nullable ByteString endOfGap(ByteString key, long revision) {
+        byte[] end = gaps.end(key.toByteArray(), revision);
+        return end == null ? null : wrap(end);
     }
 
     private long keysPerRange() {
@@ -151,6 +227,7 @@ public final class RangeCounts {
         if (first != null && second != null && isShort(first.getValue()) && isShort(second.getValue())) {
             first.getValue().count += second.getValue().count;
             first.getValue().changedAt = revision;
+            countDeletions(first.getValue(), second.getValue().deletions);
             toSplit.remove(second.getValue());
             ranges.remove(second.getKey());
         }
@@ -159,6 +236,15 @@ public final class RangeCounts {
     /** The number of all keys, or {@link Long#MAX_VALUE} while they are being counted. */
     public synchronized long total() {
         return ranges.lastEntry().getValue().isCounted ? total : Long.MAX_VALUE;
+    }
+
+    private synchronized void noteLength(int keyBytes) {
+        longestKey = Math.max(longestKey, keyBytes);
+    }
+
+    /** No key has more bytes; {@link Integer#MAX_VALUE} while they are being counted. */
+    public synchronized int maxKeyBytes() {
+        return total() == Long.MAX_VALUE ? Integer.MAX_VALUE : longestKey;
     }
 
     /** Whether an interval is known to have no more keys than a few ranges usually do. */
@@ -226,9 +312,7 @@ public final class RangeCounts {
             if (change.revision() <= revision) {
                 break;
             }
-            boolean isInside = Arrays.compareUnsigned(change.key(), start) >= 0
-                    && (end == null || Arrays.compareUnsigned(change.key(), end) < 0);
-            difference += isInside ? change.difference() : 0;
+            difference += change.isInside(start, end) ? change.difference() : 0;
         }
         return difference;
     }
@@ -239,7 +323,7 @@ public final class RangeCounts {
     }
 
     /**
-     * Splits some ranges that are long or uncounted. For use by one thread, and not while a snapshot is installed.
+     * Scans some ranges that are long, uncounted or have many deletions, and splits the long ones. For use by one thread, and not while a snapshot is installed.
      *
      * @return whether there is more to do
      */
@@ -275,9 +359,10 @@ public final class RangeCounts {
             wanted = keysPerRange();
         }
         var scan = new KeyScan(
-                keys, Interval.between(wrap(range.start), end == null ? Interval.NO_END : wrap(end)), revision);
+                keys, Interval.between(wrap(range.start), end == null ? Interval.NO_END : wrap(end)), revision, this);
         long count = 0;
         for (; scan.next(); count++) {
+            noteLength(scan.userKey().size());
             if (count >= wanted && scan.userKey().size() <= count * START_BYTES_PER_KEY) {
                 return split(range, scan.userKey().toByteArray(), count, revision);
             }
@@ -292,6 +377,7 @@ public final class RangeCounts {
         if (isOutdated || !toSplit.remove(range)) {
             return false;
         }
+        range.deletions = 0;
         if (key == null && range.isCounted) {
             range.unsplitCount = countThen;
             splitLaterIfLong(range);

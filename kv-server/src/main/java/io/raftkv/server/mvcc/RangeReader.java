@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 public record RangeReader(ReadView view, Cursor cursor, long revision, long compactedRevision, KeyCounter counter)
         implements TxnRunner.Source {
 
+    @Override
+    public KeyScan scan(Interval interval, long at) {
+        return new KeyScan(cursor, interval, at, counter.ranges());
+    }
+
     /**
      * The response to a request, without a header. It is incomplete if {@code answer} is no
      * longer wanted.
@@ -36,7 +41,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         check(request, revision, compactedRevision);
         long readRevision = request.getRevision() <= 0 ? revision : request.getRevision();
         var interval = new Interval(request.getKey(), request.getRangeEnd());
-        var keys = new KeyScan(cursor, interval, readRevision);
+        var keys = scan(interval, readRevision);
         if (interval.isSingleKey()) {
             return ofSingleKey(keys.next() ? trimmed(keys.version(), request).withValue(view) : null, request, answer);
         }
@@ -123,7 +128,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         long readRevision = request.getRevision() <= 0 ? revision : request.getRevision();
         long limit = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
         var interval = new Interval(request.getKey(), request.getRangeEnd());
-        var keys = new KeyScan(cursor, interval, readRevision);
+        var keys = scan(interval, readRevision);
         var versions = new ArrayList<StoredVersion>();
         long bytes = 0;
         boolean hasMore = keys.next();

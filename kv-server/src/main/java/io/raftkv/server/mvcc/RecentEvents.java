@@ -36,6 +36,11 @@ public final class RecentEvents {
             this.maxBytes = maxBytes;
         }
 
+        /** The estimated memory of all events that were added, kept or not. */
+        public long bytes() {
+            return bytes;
+        }
+
         /** Revisions must be added in ascending order. */
         void add(long revision, StoredVersion version) {
             bytes += sizeOf(version);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Returns freed space to the disk. This takes a long time, so it happens only on request. */
 final class Reclamation {
     private final OrderedStore store;
+    private final Runnable onReset;
     private final AtomicLong freedBytes = new AtomicLong();
 
     /** Completed by the next run; null if none is requested. */
@@ -16,8 +17,14 @@ final class Reclamation {
 
     private boolean closed;
 
-    Reclamation(OrderedStore store) {
+    /** @param onReset called when a successful run has reset {@link #freedBytes} */
+    Reclamation(OrderedStore store, Runnable onReset) {
+        this.onReset = onReset;
         this.store = store;
+    }
+
+    void restartFrom(long recordedBytes) {
+        freedBytes.set(recordedBytes);
     }
 
     void freed(long bytes) {
@@ -59,6 +66,7 @@ final class Reclamation {
                 freedBytes.set(0);
             }
             if (isReclaimed) {
+                onReset.run();
                 answer.complete(null);
             } else {
                 answer.completeExceptionally(new KvException(KvError.NO_SPACE));

@@ -8,13 +8,11 @@ import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.server.store.Cursor;
-import io.raftkv.server.store.LateCursor;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +25,11 @@ public final class RevisionWriter implements TxnRunner.Source {
     /** Of one revision, no further keys enter the cache: a bulk load or a large deletion would displace all others. */
     private static final int MAX_NEWLY_CACHED = 16;
 
+    /** A step of a deletion ends when its keys have this size. */
+    private static final int KEY_BYTES_PER_STEP = 1 << 20;
+
     private final StoreTransaction transaction;
-    private final LateCursor keys;
+    private final Cursor keys;
     private final RecentVersions recent;
     private final KeyCaches caches;
     private final RecentEvents.Batch events;
@@ -56,7 +57,7 @@ public final class RevisionWriter implements TxnRunner.Source {
      */
     public RevisionWriter(
             StoreTransaction transaction,
-            LateCursor keys,
+            Cursor keys,
             KeyCaches caches,
             RecentEvents.Batch events,
             BatchLeases leases,
@@ -90,8 +91,8 @@ public final class RevisionWriter implements TxnRunner.Source {
     }
 
     @Override
-    public Cursor cursor() {
-        return keys.get();
+    public KeyScan scan(Interval interval, long at) {
+        return new KeyScan(keys, interval, at, caches.counts());
     }
 
     @Override
@@ -119,8 +120,8 @@ public final class RevisionWriter implements TxnRunner.Source {
     /** Reads a range. Does not use the key counts cached for earlier pages, because this revision is still changing. */
     @Override
     public RangeResponse.Builder range(RangeRequest request, ResponseSize growing) throws KvException {
-        var counter = new KeyCounter(keys.get(), caches.counts(), new PageCounts());
-        return new RangeReader(transaction, keys.get(), revision(), compactedRevision, counter).range(request, growing);
+        var counter = new KeyCounter(keys, caches.counts(), new PageCounts());
+        return new RangeReader(transaction, keys, revision(), compactedRevision, counter).range(request, growing);
     }
 
     /** Refuses a put that cannot be executed. */
@@ -170,7 +171,7 @@ public final class RevisionWriter implements TxnRunner.Source {
 
     /** The newest version, or null if the key does not exist. */
     private @Nullable StoredVersion stored(ByteString key) {
-        var scan = new KeyScan(keys.get(), new Interval(key, ByteString.EMPTY), Long.MAX_VALUE);
+        var scan = new KeyScan(keys, new Interval(key, ByteString.EMPTY), Long.MAX_VALUE);
         return scan.next() ? scan.version() : null;
     }
 
@@ -182,12 +183,12 @@ public final class RevisionWriter implements TxnRunner.Source {
         var done = deleted == null ? new Intervals() : deleted;
         for (Interval part : interval.isSingleKey() ? List.of(interval) : done.missingOf(interval)) {
             Interval rest = part;
-            List<ByteString> batch;
+            DeletionStep batch;
             do {
                 batch = deleteBatch(rest, request, response);
-                count += batch.size();
-                rest = batch.isEmpty() ? rest : rest.after(batch.getLast());
-            } while (batch.size() == deletesPerStep);
+                count += batch.keys.size();
+                rest = batch.keys.isEmpty() ? rest : rest.after(batch.keys.getLast());
+            } while (batch.isFull());
         }
         if (!interval.isSingleKey()) {
             done.add(interval);
@@ -196,18 +197,17 @@ public final class RevisionWriter implements TxnRunner.Source {
         return response.setDeleted(count);
     }
 
-    /** Finds all keys of a batch before deleting the first, because a write invalidates the cursor. */
-    private List<ByteString> deleteBatch(
+    private DeletionStep deleteBatch(
             Interval interval, DeleteRangeRequest request, DeleteRangeResponse.Builder response) {
-        List<ByteString> found = new ArrayList<>();
+        var found = new DeletionStep();
         List<ByteString> leased = new ArrayList<>();
         List<Long> ids = new ArrayList<>();
         boolean looksForLeases = leases.count() > 0;
-        var scan = new KeyScan(keys.get(), interval, Long.MAX_VALUE);
-        while (found.size() < deletesPerStep && scan.next()) {
+        var scan = scan(interval, revision());
+        while (!found.isFull() && scan.next()) {
             found.add(scan.userKey());
             if (looksForLeases && scan.version().lease() != 0) {
-                leased.add(found.getLast());
+                leased.add(found.keys.getLast());
                 ids.add(scan.version().lease());
             }
             if (request.getPrevKv() && answer.isWanted()) {
@@ -217,16 +217,27 @@ public final class RevisionWriter implements TxnRunner.Source {
                 }
             }
         }
-        found.forEach(this::delete);
+        found.keys.forEach(this::delete);
         for (int i = 0; i < leased.size(); i++) {
             leases.move(leased.get(i), ids.get(i), 0);
         }
         return found;
     }
 
-    /** Deletes a lease and all its keys. */
+    /** Deletes a lease and all its keys. Attached keys always exist, so it does not check them. */
     public void revoke(long lease) {
-        new LeaseRevocation(transaction, lease).deleteKeys(deletesPerStep, this::delete);
+        for (ByteString first = ByteString.EMPTY; first != null; ) {
+            var step = new DeletionStep();
+            LeaseRecords.forEachKey(transaction, lease, first, key -> {
+                step.add(key);
+                return !step.isFull();
+            });
+            for (ByteString key : step.keys) {
+                delete(key);
+                LeaseRecords.detach(transaction, lease, key);
+            }
+            first = step.isFull() ? step.keys.getLast() : null;
+        }
         leases.end(lease);
     }
 
@@ -244,21 +255,18 @@ public final class RevisionWriter implements TxnRunner.Source {
         events.add(main, version);
     }
 
-    /** Deletes the keys of a lease that was revoked or has expired. Attached keys always exist, so it does not check them. */
-    private record LeaseRevocation(StoreTransaction transaction, long lease) {
+    /** The keys that are found before the first of them is deleted, because a write invalidates the cursor. */
+    private final class DeletionStep {
+        final List<ByteString> keys = new ArrayList<>();
+        private long bytes;
 
-        /** Finds {@code perStep} keys at a time before it deletes them, because a write invalidates the cursor. */
-        void deleteKeys(int perStep, Consumer<ByteString> delete) {
-            var keys = new ArrayList<ByteString>();
-            do {
-                ByteString first = keys.isEmpty() ? ByteString.EMPTY : keys.getLast();
-                keys.clear();
-                LeaseRecords.forEachKey(transaction, lease, first, key -> keys.add(key) && keys.size() < perStep);
-                for (ByteString key : keys) {
-                    delete.accept(key);
-                    LeaseRecords.detach(transaction, lease, key);
-                }
-            } while (keys.size() == perStep);
+        void add(ByteString key) {
+            keys.add(key);
+            bytes += key.size();
+        }
+
+        boolean isFull() {
+            return keys.size() >= deletesPerStep || bytes >= KEY_BYTES_PER_STEP;
         }
     }
 }

@@ -19,7 +19,7 @@ final class TxnCompare {
             // The writer remembers the key, so this compare and a put of it search once at most.
             return accepts(compare, order(writer.newest(compare.getKey()), compare));
         }
-        var scan = new KeyScan(source.cursor(), interval, source.revision());
+        var scan = source.scan(interval, source.revision());
         if (!scan.next()) {
             return !needsValue && accepts(compare, order(NewestVersion.notAliveAt(source.revision()), compare));
         }

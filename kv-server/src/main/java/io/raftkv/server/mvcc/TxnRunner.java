@@ -7,9 +7,7 @@ import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.ResponseOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
-import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.ReadView;
-import io.raftkv.server.store.Space;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,8 +24,8 @@ public record TxnRunner(Source source, ResponseSize answer) {
         /** The state that is read. */
         ReadView view();
 
-        /** A cursor over {@link Space#KEYS}, at an arbitrary position. */
-        Cursor cursor();
+        /** The keys of an interval at a readable revision. It ends the previous scan. */
+        KeyScan scan(Interval interval, long at);
 
         /** The current revision for reads. */
         long revision();

@@ -117,7 +117,7 @@ public final class ValueMigration {
                 var transaction = store.begin()) {
             byte[] last = from;
             long bytes = 0;
-            boolean found = keys.seek(from);
+            boolean found = keys.seek(from, null);
             for (long looks = 0;
                     found && looks < (long) versionsPerStep * LOOKS_PER_MOVE && bytes < MAX_STEP_BYTES;
                     looks++) {

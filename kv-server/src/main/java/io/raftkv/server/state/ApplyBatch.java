@@ -49,7 +49,7 @@ import io.raftkv.server.proto.OpenSession;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RenewLeasesAnswer;
 import io.raftkv.server.proto.RetireMember;
-import io.raftkv.server.store.LateCursor;
+import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.List;
@@ -64,14 +64,16 @@ import java.util.List;
 public final class ApplyBatch implements AutoCloseable {
 
     /**
-     * Every member keeps all leases in memory, about 180 bytes for each. The limit must be the same on all members.
+     * Every member keeps all leases in memory, about 260 bytes for each. The limit must be the same on all members.
      * Otherwise their stores would differ.
      */
     public static final int MAX_LEASES = 250_000;
 
+    private static final long ENOUGH_BYTES = 16 << 20;
+
     private final MvccStore store;
     private final StoreTransaction transaction;
-    private final LateCursor keys;
+    private final Cursor keys;
     private final KeyCaches caches;
     private final RecentEvents.Batch events;
     private final BatchLeases leases;
@@ -98,7 +100,7 @@ public final class ApplyBatch implements AutoCloseable {
         var state = store.state();
         this.store = store;
         this.transaction = transaction;
-        this.keys = new LateCursor(transaction, Space.KEYS);
+        this.keys = transaction.cursor(Space.KEYS);
         this.caches = caches;
         this.events = events;
         this.leases = new BatchLeases(transaction, store.leases().count());
@@ -298,6 +300,11 @@ public final class ApplyBatch implements AutoCloseable {
     OpenSession open(OpenSession request, long index) {
         sessions.open(request.getId(), index);
         return request;
+    }
+
+    /** Whether further requests should go into another batch. A short request can write much, as a deletion of many keys does. */
+    boolean isFull() {
+        return events.bytes() >= ENOUGH_BYTES;
     }
 
     Sessions sessions() {

@@ -66,7 +66,7 @@ public final class FrozenStore implements AutoCloseable {
     private void sortEvents() throws KvException {
         var retention = new KeptVersions(state().compactedRevision());
         try (var keys = view.scan(Space.KEYS)) {
-            for (boolean found = keys.seek(new byte[0]); found; found = keys.next()) {
+            for (boolean found = keys.seekToFirst(); found; found = keys.next()) {
                 byte[] key = keys.key();
                 if (retention.keeps(key)) {
                     var version = new StoredVersion(key, keys.value());

@@ -8,6 +8,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.server.mvcc.EventRecord;
 import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.mvcc.KeyCounter;
+import io.raftkv.server.mvcc.KeyWeight;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.NewestVersion;
 import io.raftkv.server.mvcc.PageCounts;
@@ -128,6 +129,23 @@ public final class KeyReads {
         }
         byte[] record = store.get(Space.REVISIONS, newest.written().encode());
         return record == null ? null : EventRecord.version(record);
+    }
+
+    /** No key has more bytes. Does not block. */
+    public int maxKeyBytes() {
+        return counts.maxKeyBytes();
+    }
+
+    /** The {@link KeyWeight} of the keys in an interval. Stops reading once it is above {@code enough}. */
+    public long weigh(Interval interval, long enough) throws KvException {
+        return read(Caller.MEMBER, ResponseLimit.UNLIMITED, (access, reader, answer) -> {
+            var keys = reader.scan(interval, reader.revision());
+            long weight = 0;
+            while (weight <= enough && keys.next()) {
+                weight += KeyWeight.of(keys.userKey().size());
+            }
+            return weight;
+        });
     }
 
     /** Whether reading these keys is certain to be quick. Does not block. */

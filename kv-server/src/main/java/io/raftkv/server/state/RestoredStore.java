@@ -187,7 +187,7 @@ public final class RestoredStore implements AutoCloseable {
                 long lease = scan.version().lease();
                 if (lease != 0 && leases.contains(lease)) {
                     LeaseRecords.attach(transaction, lease, scan.userKey());
-                    written(0);
+                    written(scan.userKey().size());
                 }
             }
         }

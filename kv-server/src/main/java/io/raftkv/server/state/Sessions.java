@@ -15,6 +15,7 @@ import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.SessionOutcome;
 import io.raftkv.server.proto.SessionWrite;
 import io.raftkv.server.store.BigEndian;
+import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
@@ -204,7 +205,7 @@ public final class Sessions {
     private void endOldest() {
         byte[] oldest;
         try (var cursor = transaction.cursor(Space.META)) {
-            if (!cursor.seek(USED) || !cursor.hasPrefix(USED)) {
+            if (!cursor.seek(USED, Cursor.endOf(USED))) {
                 throw new DamagedStoreException(
                         "the store is damaged: it contains sessions, but does not record their last use");
             }

@@ -37,7 +37,7 @@ public final class ContentsFile {
         var output = new DataOutputStream(new CheckedOutputStream(file, crc));
         for (Space space : Space.values()) {
             try (var cursor = view.cursor(space)) {
-                for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+                for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                     byte[] key = cursor.key();
                     byte[] value = cursor.value();
                     output.writeInt(key.length);

@@ -1,6 +1,7 @@
 package io.raftkv.server.store;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in the ordered entries of one {@link Space}. Each move returns whether the cursor is on an entry. If it is
@@ -8,8 +9,31 @@ import java.util.Arrays;
  */
 public interface Cursor extends AutoCloseable {
 
-    /** Moves to the first entry whose key is greater than or equal to {@code key}. */
-    boolean seek(byte[] key);
+    /**
+     * Moves to the first entry whose key is greater than or equal to {@code key}. Until the next seek, the cursor does not look at
+     * {@code end} or beyond. That matters because a store may have to step over each deleted entry on the way to the next live one.
+     *
+     * @param end exclusive; null only if the caller wants the rest of the space, or knows that the entry it seeks exists. A seek
+     *     is cheaper if its end is that of the previous one
+     */
+    boolean seek(byte[] key, byte @Nullable [] end);
+
+    /** Moves to the first entry, for a pass over the whole space. */
+    default boolean seekToFirst() {
+        return seek(new byte[0], null);
+    }
+
+    /** The lowest key above all that begin with {@code prefix}, or null if there is none. */
+    static byte @Nullable [] endOf(byte[] prefix) {
+        for (int last = prefix.length - 1; last >= 0; last--) {
+            if (prefix[last] != (byte) 0xff) {
+                byte[] end = Arrays.copyOf(prefix, last + 1);
+                end[last]++;
+                return end;
+            }
+        }
+        return null;
+    }
 
     /** Moves to the last entry whose key is less than or equal to {@code key}. */
     boolean seekBackward(byte[] key);
@@ -22,12 +46,6 @@ public interface Cursor extends AutoCloseable {
 
     /** The key of the current entry. */
     byte[] key();
-
-    /** Whether the key of the current entry begins with {@code prefix}. */
-    default boolean hasPrefix(byte[] prefix) {
-        byte[] key = key();
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
 
     /** The value of the current entry. */
     byte[] value();

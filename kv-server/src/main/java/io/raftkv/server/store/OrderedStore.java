@@ -103,7 +103,7 @@ public interface OrderedStore extends AutoCloseable {
         try (var view = view()) {
             for (Space space : Space.values()) {
                 try (var entries = view.cursor(space)) {
-                    for (boolean found = entries.seek(new byte[0]); found; ) {
+                    for (boolean found = entries.seekToFirst(); found; ) {
                         try (var transaction = empty.begin()) {
                             for (long bytes = 0; found && bytes < 1 << 20; found = entries.next()) {
                                 byte[] key = entries.key();
@@ -138,6 +138,12 @@ public interface OrderedStore extends AutoCloseable {
 
     /** Like {@link #reclaim()}, for the keys of one space up to {@code last}. Does nothing if the disk has too little space. */
     default void reclaim(Space space, byte[] last) {}
+
+    /**
+     * Has long runs of deleted entries in {@link Space#KEYS} merged away, so that cursors no longer step over them. Most of that happens
+     * later, in the background. Does nothing if there are few, or if disk space is scarce. For the thread that calls {@link #reclaim()}.
+     */
+    default void dropTombstones() {}
 
     /** Whether the disk can take so many bytes, besides what the log needs. */
     default boolean hasSpaceFor(long bytes) {

@@ -11,7 +11,7 @@ public interface ReadView extends AutoCloseable {
     /** The value of a key, or null if the key does not exist. */
     byte @Nullable [] get(Space space, byte[] key);
 
-    /** A new cursor, which must seek before it is read. Close it before this view. */
+    /** A new cursor, which must seek before it is read, and costs almost nothing until then. Close it before this view. */
     Cursor cursor(Space space);
 
     /** Like {@link #cursor}, for one pass over much of a space. It may read ahead, and leaves caches to other readers. */
@@ -23,7 +23,7 @@ public interface ReadView extends AutoCloseable {
     default <T> List<T> records(byte[] prefix, BiFunction<byte[], byte[], T> decode) {
         var records = new ArrayList<T>();
         try (var cursor = cursor(Space.META)) {
-            for (boolean found = cursor.seek(prefix); found && cursor.hasPrefix(prefix); found = cursor.next()) {
+            for (boolean found = cursor.seek(prefix, Cursor.endOf(prefix)); found; found = cursor.next()) {
                 records.add(decode.apply(cursor.key(), cursor.value()));
             }
         }

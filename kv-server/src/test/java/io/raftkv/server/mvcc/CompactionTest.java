@@ -213,6 +213,37 @@ class CompactionTest {
     }
 
     @Test
+    void stepWithLongKeysIsBoundedInBytes() throws KvException {
+        for (int i = 0; i < 100; i++) {
+            store.put("k".repeat(300_000), "");
+        }
+        store.compact(store.revision());
+
+        store.store.compaction().step();
+
+        assertThat(store.store.compaction().reclaimableBytes()).isBetween(1L, 8L << 20);
+        store.finishCompaction();
+        assertThat(store.entries(Space.KEYS)).isEqualTo(1);
+    }
+
+    @Test
+    void freedBytesAreKnownAfterARestartUntilTheyAreReclaimed() throws KvException {
+        store.put("a", "v".repeat(1_000));
+        store.put("a", "");
+        store.compact(store.revision());
+        store.finishCompaction();
+        store.memory.flush();
+        store.crash();
+        assertThat(store.store.compaction().reclaimableBytes()).isGreaterThan(1_000);
+
+        var unused = store.store.compaction().reclaim();
+        store.finishCompaction();
+        store.memory.flush();
+        store.crash();
+        assertThat(store.store.compaction().reclaimableBytes()).isZero();
+    }
+
+    @Test
     void hashRefusesRevisionsThatCannotBeRead() throws KvException {
         store.put("a", "1");
         store.put("a", "2");

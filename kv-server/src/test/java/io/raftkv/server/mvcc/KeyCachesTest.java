@@ -29,7 +29,7 @@ class KeyCachesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void countsAreExactAtEveryRevisionAndNoExistingKeyIsTakenForNew(int seed) throws KvException {
+    void countsAndListsAreExactAtEveryRevisionAndNoExistingKeyIsTakenForNew(int seed) throws KvException {
         random = new SplittableRandom(seed);
         var limits = new StoreLimits(1 << random.nextInt(7), 0, 1L << random.nextInt(8, 20), 1 << 20, 0);
         var interrupted = InterceptedStore.before(memory, method -> {
@@ -50,6 +50,8 @@ class KeyCachesTest {
         }
         TestStore.finish(store.compaction());
         assertThat(store.keyCount()).isEqualTo(keysAt.getLast().size());
+        assertThat(keysAt.getLast())
+                .allMatch(key -> key.length() <= store.keys().maxKeyBytes());
     }
 
     private void write(boolean withBackground) throws KvException {
@@ -96,6 +98,9 @@ class KeyCachesTest {
                 .setCountOnly(random.nextBoolean());
         assertThat(store.range(request.build()).getCount())
                 .isEqualTo(keysAt.get(revision).subSet(key(first), end).size());
+        assertThat(store.range(request.setLimit(0).setCountOnly(false).build()).getKvsList())
+                .map(pair -> pair.getKey().toStringUtf8())
+                .isEqualTo(List.copyOf(keysAt.get(revision).subSet(key(first), end)));
     }
 
     /** Some are too long to start a short range. */

@@ -55,7 +55,7 @@ public abstract class OrderedStoreContract {
                     transaction.commit();
                 }
                 try (var scan = view.scan(Space.KEYS)) {
-                    assertThat(scan.seek(new byte[0])).isTrue();
+                    assertThat(scan.seekToFirst()).isTrue();
                     assertThat(scan.key()).isEqualTo(bytes("a"));
                     assertThat(scan.next()).isFalse();
                 }
@@ -175,7 +175,7 @@ public abstract class OrderedStoreContract {
         write("é", "1"); // begins with 0xC3
         try (var view = store.view();
                 var cursor = view.cursor(Space.KEYS)) {
-            assertThat(cursor.seek(bytes("b"))).isTrue();
+            assertThat(cursor.seek(bytes("b"), null)).isTrue();
             assertThat(cursor.key()).isEqualTo(bytes("c"));
             assertThat(cursor.next()).isTrue();
             assertThat(cursor.key()).isEqualTo(bytes("é"));
@@ -186,7 +186,28 @@ public abstract class OrderedStoreContract {
             assertThat(cursor.seekBackward(bytes("c"))).isTrue();
             assertThat(cursor.previous()).isTrue();
             assertThat(cursor.value()).isEqualTo(bytes("1"));
-            assertThat(cursor.seek(bytes("ê"))).isFalse();
+            assertThat(cursor.seek(bytes("ê"), null)).isFalse();
+        }
+    }
+
+    @Test
+    void cursorStopsAtTheEndOfItsLastSeek() {
+        write("a", "1");
+        write("c", "1");
+        try (var view = store.view();
+                var transaction = store.begin()) {
+            transaction.put(Space.KEYS, bytes("d"), bytes("1"));
+            for (var state : List.of(view, transaction)) {
+                try (var cursor = state.cursor(Space.KEYS)) {
+                    assertThat(cursor.seek(bytes("a"), bytes("c"))).isTrue();
+                    assertThat(cursor.next()).isFalse();
+                    assertThat(cursor.seek(bytes("b"), bytes("c"))).isFalse();
+                    assertThat(cursor.seek(bytes("c"), bytes("a"))).isFalse();
+                    assertThat(cursor.seek(bytes("b"), bytes("d"))).isTrue();
+                    assertThat(cursor.next()).isFalse();
+                    assertThat(cursor.seek(bytes("d"), null)).isEqualTo(state.equals(transaction));
+                }
+            }
         }
     }
 
@@ -460,7 +481,7 @@ public abstract class OrderedStoreContract {
 
     private static List<String> forward(Cursor cursor) {
         List<String> entries = new ArrayList<>();
-        for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+        for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
             entries.add(new String(cursor.key(), StandardCharsets.UTF_8) + "="
                     + new String(cursor.value(), StandardCharsets.UTF_8));
         }

@@ -48,7 +48,7 @@ class RevisionsTest {
         assertThat(store.revision()).isEqualTo(2);
         try (var view = store.memory.view();
                 var events = view.cursor(Space.REVISIONS)) {
-            assertThat(events.seek(Revision.encode(2, 0))).isTrue();
+            assertThat(events.seek(Revision.encode(2, 0), null)).isTrue();
             assertThat(VersionKey.userKey(events.value())).isEqualTo(bytes("b"));
             events.next();
             assertThat(VersionKey.userKey(events.value())).isEqualTo(bytes("c"));

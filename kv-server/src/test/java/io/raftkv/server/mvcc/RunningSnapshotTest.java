@@ -174,7 +174,7 @@ class RunningSnapshotTest {
         int events = 0;
         try (var view = disk.view();
                 var cursor = view.cursor(Space.REVISIONS)) {
-            for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+            for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                 events++;
             }
         }

@@ -69,7 +69,7 @@ public final class TestStore {
         int count = 0;
         try (var view = memory.view();
                 var cursor = view.cursor(space)) {
-            for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+            for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                 count++;
             }
         }

@@ -86,7 +86,7 @@ class ValueMigrationTest {
         int count = 0;
         try (var view = test.memory.view();
                 var keys = view.cursor(Space.KEYS)) {
-            for (boolean found = keys.seek(new byte[0]); found; found = keys.next()) {
+            for (boolean found = keys.seekToFirst(); found; found = keys.next()) {
                 count += new StoredVersion(keys.key(), keys.value()).isSeparate() ? 1 : 0;
             }
         }

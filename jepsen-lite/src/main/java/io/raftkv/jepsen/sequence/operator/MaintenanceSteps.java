@@ -95,7 +95,7 @@ record MaintenanceSteps(Operator operator, SequenceRun run, KvCluster cluster, R
         try (var view = store.view();
                 var cursor = view.cursor(space);
                 var changes = store.begin()) {
-            for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+            for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                 String changed = new String(cursor.value(), ISO_8859_1).replace("original value", "modified value");
                 changes.put(space, cursor.key(), changed.getBytes(ISO_8859_1));
             }

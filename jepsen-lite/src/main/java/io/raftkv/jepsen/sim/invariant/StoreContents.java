@@ -26,7 +26,7 @@ public final class StoreContents {
         var entries = new ArrayList<String>();
         for (Space space : Space.values()) {
             try (Cursor cursor = view.cursor(space)) {
-                for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+                for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                     entries.add(entry(space, cursor.key(), cursor.value()));
                 }
             }
@@ -41,7 +41,7 @@ public final class StoreContents {
                 var transaction = copy.begin()) {
             for (Space space : Space.values()) {
                 try (Cursor cursor = view.cursor(space)) {
-                    for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+                    for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                         transaction.put(space, cursor.key(), cursor.value());
                     }
                 }

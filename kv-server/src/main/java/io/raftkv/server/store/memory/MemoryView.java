@@ -3,6 +3,7 @@ package io.raftkv.server.store.memory;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
+import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,18 +31,21 @@ record MemoryView(MemoryStore.Contents contents) implements ReadView {
     static final class TreeCursor implements Cursor {
         private final Supplier<SortedTree> tree;
         private SortedTree.@Nullable Node current;
+        private byte @Nullable [] end;
 
         TreeCursor(Supplier<SortedTree> tree) {
             this.tree = tree;
         }
 
         @Override
-        public boolean seek(byte[] key) {
+        public boolean seek(byte[] key, byte @Nullable [] newEnd) {
+            end = newEnd;
             return stand(tree.get().atOrAfter(key));
         }
 
         @Override
         public boolean seekBackward(byte[] key) {
+            end = null;
             return stand(tree.get().atOrBefore(key));
         }
 
@@ -69,8 +73,8 @@ record MemoryView(MemoryStore.Contents contents) implements ReadView {
         public void close() {}
 
         private boolean stand(SortedTree.@Nullable Node node) {
-            current = node;
-            return node != null;
+            current = node != null && (end == null || Arrays.compareUnsigned(node.key(), end) < 0) ? node : null;
+            return current != null;
         }
 
         private SortedTree.Node entry() {

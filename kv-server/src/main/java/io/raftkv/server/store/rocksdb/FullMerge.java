@@ -5,6 +5,7 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -58,10 +59,27 @@ final class FullMerge {
 
     /** Merges the files with the keys of one space up to {@code last}, unless that would exceed the {@link SpaceLimit}. */
     void run(Region region, Space space, byte[] last) {
-        var database = region.database();
+        run(region.database(), space, region.stored(new byte[1]), region.stored(last), begin());
+    }
+
+    /** The same for all files of a space. Even one that overlaps no other is rewritten, and so loses its tombstones. */
+    void run(RocksDatabase database, Space space) {
+        run(
+                database,
+                space,
+                null,
+                null,
+                begin().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
+    }
+
+    private void run(
+            RocksDatabase database,
+            Space space,
+            byte @Nullable [] first,
+            byte @Nullable [] last,
+            CompactRangeOptions options) {
         try {
-            database.db()
-                    .compactRange(database.family(space), region.stored(new byte[1]), region.stored(last), begin());
+            database.db().compactRange(database.family(space), first, last, options);
         } catch (RocksDBException e) {
             checkNotStopped();
             // Java's API has no code for "compaction too large".

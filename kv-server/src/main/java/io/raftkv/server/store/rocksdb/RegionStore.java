@@ -80,6 +80,22 @@ abstract class RegionStore implements OrderedStore {
         live.run(region -> merge.run(region, space, last));
     }
 
+    /** {@inheritDoc} RocksDB notices such runs when it writes a file; see {@link RocksTuning#TOMBSTONE_RUN}. */
+    @Override
+    public void dropTombstones() {
+        live.run(region -> {
+            var database = region.database();
+            if (!database.hasSpaceToFlush()) {
+                return;
+            }
+            if (database.takeInheritedTombstones()) {
+                merge.run(database, Space.KEYS);
+            } else if (database.unflushedTombstones() >= RocksTuning.TOMBSTONE_RUN) {
+                region.flush();
+            }
+        });
+    }
+
     @Override
     public boolean hasSpaceFor(long bytes) {
         return live.call(

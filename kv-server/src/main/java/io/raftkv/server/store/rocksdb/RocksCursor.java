@@ -1,57 +1,114 @@
 package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.server.store.Cursor;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
-/** A cursor over a region of one column family. It distinguishes the end of the data from a read error. */
-record RocksCursor(Region region, RocksIterator iterator) implements Cursor {
+/**
+ * A cursor over a region of one column family. It distinguishes the end of the data from a read error. RocksDB fixes the upper bound
+ * of an iterator when it creates one, so each new end needs a new iterator.
+ */
+final class RocksCursor implements Cursor {
+    private final Region region;
+    private final ReadOptions regionOptions;
+    private final Function<ReadOptions, RocksIterator> newIterator;
+
+    private @Nullable RocksIterator iterator;
+
+    // The iterator refers to these. They are null if it ends with the region.
+    private byte @Nullable [] end;
+    private @Nullable Slice upperBound;
+    private @Nullable ReadOptions boundedOptions;
+
+    RocksCursor(Region region, ReadOptions regionOptions, Function<ReadOptions, RocksIterator> newIterator) {
+        this.region = region;
+        this.regionOptions = regionOptions;
+        this.newIterator = newIterator;
+    }
 
     @Override
-    public boolean seek(byte[] key) {
-        iterator.seek(region.stored(key));
+    public boolean seek(byte[] key, byte @Nullable [] newEnd) {
+        if (newEnd != null && Arrays.compareUnsigned(key, newEnd) >= 0) {
+            return false;
+        }
+        iteratorUpTo(newEnd).seek(region.stored(key));
         return isOnEntry();
     }
 
     @Override
     public boolean seekBackward(byte[] key) {
-        iterator.seekForPrev(region.stored(key));
+        iteratorUpTo(null).seekForPrev(region.stored(key));
         return isOnEntry();
+    }
+
+    private RocksIterator iteratorUpTo(byte @Nullable [] newEnd) {
+        if (iterator == null || !Arrays.equals(end, newEnd)) {
+            close();
+            end = newEnd;
+            if (newEnd != null) {
+                upperBound = new Slice(region.stored(newEnd));
+                boundedOptions = new ReadOptions(regionOptions).setIterateUpperBound(upperBound);
+            }
+            iterator = newIterator.apply(boundedOptions == null ? regionOptions : boundedOptions);
+        }
+        return iterator;
+    }
+
+    private RocksIterator iterator() {
+        return Objects.requireNonNull(iterator, "the cursor must seek first");
     }
 
     @Override
     public boolean next() {
-        iterator.next();
+        iterator().next();
         return isOnEntry();
     }
 
     @Override
     public boolean previous() {
-        iterator.prev();
+        iterator().prev();
         return isOnEntry();
     }
 
     @Override
     public byte[] key() {
-        return region.key(iterator.key());
+        return region.key(iterator().key());
     }
 
     @Override
     public byte[] value() {
-        return iterator.value();
+        return iterator().value();
     }
 
     @Override
     public void close() {
-        iterator.close();
+        release(iterator);
+        release(boundedOptions);
+        release(upperBound);
+        iterator = null;
+        boundedOptions = null;
+        upperBound = null;
+    }
+
+    private static void release(@Nullable AbstractNativeReference reference) {
+        if (reference != null) {
+            reference.close();
+        }
     }
 
     private boolean isOnEntry() {
-        if (iterator.isValid()) {
+        if (iterator().isValid()) {
             return true;
         }
         try {
-            iterator.status();
+            iterator().status();
         } catch (RocksDBException e) {
             throw region.database().failed("read", e);
         }

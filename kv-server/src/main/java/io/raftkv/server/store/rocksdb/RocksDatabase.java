@@ -7,11 +7,13 @@ import io.raftkv.server.store.Space;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +27,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
@@ -56,6 +59,7 @@ final class RocksDatabase {
     private boolean keysAreASmallShare;
 
     private final ReentrantLock merges = new ReentrantLock();
+    private final AtomicBoolean hasCheckedTombstones = new AtomicBoolean();
 
     private RocksDatabase(
             Path directory,
@@ -249,6 +253,32 @@ final class RocksDatabase {
     /** Whether the disk has enough space to merge the small files that frequent flushes leave. */
     boolean hasSpaceToFlush() {
         return SpaceLimit.freeBytes(directory) >= SpaceLimit.SCARCE_BYTES;
+    }
+
+    /** The number of deletions in {@link Space#KEYS} that are only in memory. */
+    long unflushedTombstones() {
+        try {
+            return db.getLongProperty(family(Space.KEYS), "rocksdb.num-deletes-active-mem-table");
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        }
+    }
+
+    /**
+     * Whether a quarter of the entries in the files of {@link Space#KEYS} are tombstones. Earlier releases did not mark such files for a
+     * merge. Only the first call can return true.
+     */
+    boolean takeInheritedTombstones() {
+        if (hasCheckedTombstones.getAndSet(true)) {
+            return false;
+        }
+        var files = db.getLiveFilesMetaData().stream()
+                .filter(file -> Arrays.equals(file.columnFamilyName(), familyName(Space.KEYS)))
+                .toList();
+        long tombstones =
+                files.stream().mapToLong(SstFileMetaData::numDeletions).sum();
+        long entries = files.stream().mapToLong(SstFileMetaData::numEntries).sum();
+        return tombstones >= Math.max(RocksTuning.TOMBSTONE_RUN, entries / 4);
     }
 
     /** The size of all table files, including those that only an open view still needs. */

@@ -4,7 +4,9 @@ import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatchWithIndex;
 
 /**
@@ -46,11 +48,14 @@ final class RocksTransaction implements StoreTransaction {
 
     @Override
     public Cursor cursor(Space space) {
+        return new RocksCursor(region, region.readOptions(), options -> newIterator(space, options));
+    }
+
+    private RocksIterator newIterator(Space space, ReadOptions options) {
         try {
             var family = database.family(space);
             var batch = searchable();
-            var base = database.db().newIterator(family, region.readOptions());
-            return new RocksCursor(region, batch.newIteratorWithBase(family, base, region.readOptions()));
+            return batch.newIteratorWithBase(family, database.db().newIterator(family, options), options);
         } catch (RocksDBException e) {
             throw database.failed("read", e);
         }
@@ -89,12 +94,12 @@ final class RocksTransaction implements StoreTransaction {
     }
 
     private void deleteStored(Space space, byte[] key) {
-        if (searchable == null) {
+        if (searchable == null && gathered.size() < MAX_GATHERED_BYTES) {
             gathered.delete(space, key);
             return;
         }
         try {
-            searchable.delete(database.family(space), key);
+            searchable().delete(database.family(space), key);
         } catch (RocksDBException e) {
             throw database.failed("write", e);
         }

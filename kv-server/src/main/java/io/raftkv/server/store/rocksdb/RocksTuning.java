@@ -5,6 +5,7 @@ import io.raftkv.server.store.Space;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
@@ -14,7 +15,9 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -62,6 +65,17 @@ final class RocksTuning implements AutoCloseable {
      */
     private static final int TABLE_FORMAT = 6;
 
+    /**
+     * A file is merged into the next level at once if it has so many tombstones among {@link #TOMBSTONE_WINDOW} consecutive entries.
+     * Scattered updates leave about one for each live version, which is not worth a merge.
+     */
+    static final int TOMBSTONE_RUN = 384;
+
+    private static final int TOMBSTONE_WINDOW = 512;
+
+    /** Leases and sessions delete records all the time. If one move of a cursor passes so many in memory, RocksDB flushes them. */
+    private static final int SKIPPED_RECORDS_PER_FLUSH = 4_096;
+
     static final int BLOCK_BYTES = 4 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
@@ -87,7 +101,7 @@ final class RocksTuning implements AutoCloseable {
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
             .setMaxManifestFileSize(16L << 20);
-    private final ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()
+    private final ColumnFamilyOptions familyOptions = flushingTombstones()
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setArenaBlockSize(WRITE_BUFFER_STEP_BYTES)
             .setMaxWriteBufferNumber(2)
@@ -137,10 +151,28 @@ final class RocksTuning implements AutoCloseable {
     }
 
     ColumnFamilyOptions familyOptions(Space space) {
-        var options = new ColumnFamilyOptions(familyOptions);
+        // No request reads the compacted events, and merging them early would rewrite the values between them.
+        var options = space == Space.REVISIONS ? new ColumnFamilyOptions(familyOptions) : mergingTombstones();
         ofSpaces.add(options);
         // Versions and events are looked up only if they exist, so their last level needs no filter.
         return options.setOptimizeFiltersForHits(space != Space.META);
+    }
+
+    /** Java's API has this setting only in {@link Options}. */
+    private ColumnFamilyOptions mergingTombstones() {
+        try (var all = new Options(dbOptions, familyOptions);
+                var runs = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        TOMBSTONE_WINDOW, TOMBSTONE_RUN, 0)) {
+            all.setTablePropertiesCollectorFactory(List.of(runs));
+            return new ColumnFamilyOptions(all);
+        }
+    }
+
+    /** Java's API has this setting only by name. */
+    private static ColumnFamilyOptions flushingTombstones() {
+        var named = new Properties();
+        named.setProperty("memtable_op_scan_flush_trigger", Integer.toString(SKIPPED_RECORDS_PER_FLUSH));
+        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(named);
     }
 
     /**

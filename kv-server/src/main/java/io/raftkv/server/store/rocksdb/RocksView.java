@@ -32,7 +32,11 @@ final class RocksView implements ReadView {
 
     @Override
     public Cursor cursor(Space space) {
-        return new RocksCursor(region, database.db().newIterator(database.family(space), readOptions));
+        return cursor(space, readOptions);
+    }
+
+    private Cursor cursor(Space space, ReadOptions options) {
+        return new RocksCursor(region, options, bounded -> database.db().newIterator(database.family(space), bounded));
     }
 
     @Override
@@ -40,7 +44,7 @@ final class RocksView implements ReadView {
         if (scanOptions == null) {
             scanOptions = new ReadOptions(readOptions).setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
         }
-        return new RocksCursor(region, database.db().newIterator(database.family(space), scanOptions));
+        return cursor(space, scanOptions);
     }
 
     @Override

@@ -201,7 +201,7 @@ class InstallCrashTest {
         try (var view = store.view();
                 var keys = view.cursor(Space.KEYS);
                 var revisions = view.cursor(Space.REVISIONS)) {
-            boolean more = keys.seek(new byte[0]) & revisions.seek(new byte[0]);
+            boolean more = keys.seekToFirst() & revisions.seekToFirst();
             while (more) {
                 assertThat(revisions.key()).isEqualTo(keys.key());
                 found.add(new String(keys.key(), StandardCharsets.UTF_8));

@@ -14,11 +14,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.OptionsUtil;
 import org.rocksdb.RocksDBException;
 
 /** The store on RocksDB. */
@@ -83,7 +88,15 @@ class RocksStoreTest extends OrderedStoreContract {
         database.db().put(database.family(space), database.writeOptions(), bytes("k"), value);
         database.flush();
         database.followFreeSpace();
-        return database.db().getOptions(database.family(Space.KEYS)).maxBytesForLevelBase();
+        // From the file, because RocksDB.getOptions cannot parse a list of collectors.
+        var families = new ArrayList<ColumnFamilyDescriptor>();
+        try (var config = new ConfigOptions();
+                var options = new DBOptions()) {
+            OptionsUtil.loadLatestOptions(config, database.directory().toString(), options, families);
+            return families.get(database.familyId(Space.KEYS)).getOptions().maxBytesForLevelBase();
+        } finally {
+            families.forEach(family -> family.getOptions().close());
+        }
     }
 
     @Test

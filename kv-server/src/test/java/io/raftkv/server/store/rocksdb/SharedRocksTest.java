@@ -284,7 +284,7 @@ class SharedRocksTest {
         var numbers = new TreeSet<Long>();
         try (var view = rocks.database().view();
                 var cursor = view.cursor(Space.KEYS)) {
-            for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+            for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                 numbers.add(BigEndian.getLong(cursor.key(), 0));
             }
         }
@@ -342,7 +342,7 @@ class SharedRocksTest {
             var forward = new ArrayList<String>();
             var backward = new ArrayList<String>();
             try (var cursor = view.cursor(space)) {
-                for (boolean found = cursor.seek(new byte[0]); found; found = cursor.next()) {
+                for (boolean found = cursor.seekToFirst(); found; found = cursor.next()) {
                     forward.add(HEX.formatHex(cursor.key()));
                 }
                 for (boolean found = cursor.seekBackward(HEX.parseHex(HIGHEST)); found; found = cursor.previous()) {
