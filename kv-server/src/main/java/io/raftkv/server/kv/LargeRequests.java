@@ -4,6 +4,8 @@ import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.server.mvcc.Interval;
+import io.raftkv.server.mvcc.KeyWeight;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.state.MvccStore;
@@ -16,7 +18,8 @@ import java.util.stream.Stream;
  * Keeps requests for many keys from harming the others.
  *
  * @param scans runs the reads that may be long, so that they leave the threads for short ones free
- * @param maxDeletedKeys by one request. A deletion is atomic, so every member has all its tombstones in memory at once
+ * @param maxDeletedKeys by one request or the end of one lease, as a {@link KeyWeight}. A deletion is atomic, so every member has
+ *     all its tombstones in memory at once
  */
 public record LargeRequests(Executor scans, long maxDeletedKeys) {
     /** Deleting a key of 40 bytes takes about a quarter of this. */
@@ -44,6 +47,27 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
                 .toList();
     }
 
+    /** Whether even a deletion of all keys is known to be within the limit. Does not block. */
+    boolean allowsAny(MvccStore store) {
+        return maxDeletedKeys == Long.MAX_VALUE
+                || store.keyCount()
+                        <= maxDeletedKeys / KeyWeight.of(store.keys().maxKeyBytes());
+    }
+
+    /** Whether a request may put a key with a lease that has reached the limit. The end of that lease could not be refused. */
+    boolean usesFullLease(InternalRequest request, MvccStore store) {
+        return isFull(request.getPut().getLease(), store)
+                || (request.hasTxn()
+                        && !allowsAny(store)
+                        && operations(request.getTxn())
+                                .anyMatch(operation ->
+                                        isFull(operation.getRequestPut().getLease(), store)));
+    }
+
+    private boolean isFull(long lease, MvccStore store) {
+        return lease != 0 && store.leases().weightOfKeys(lease) >= maxDeletedKeys;
+    }
+
     /** Whether these deletions are within the limit, by what this member has applied. */
     boolean allows(List<DeleteRangeRequest> deletions, MvccStore store) throws KvException {
         long keys = 0;
@@ -52,7 +76,10 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
                     .setKey(deletion.getKey())
                     .setRangeEnd(deletion.getRangeEnd())
                     .setCountOnly(true);
-            keys += store.range(count.build()).getCount();
+            keys += KeyWeight.of(store.keys().maxKeyBytes()) == 1
+                    ? store.range(count.build()).getCount()
+                    : store.keys()
+                            .weigh(new Interval(deletion.getKey(), deletion.getRangeEnd()), maxDeletedKeys - keys);
             if (keys > maxDeletedKeys) {
                 return false;
             }

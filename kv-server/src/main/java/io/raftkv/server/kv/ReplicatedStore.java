@@ -410,19 +410,23 @@ public final class ReplicatedStore {
 
     private <T extends Message> CompletableFuture<T> write(
             InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        List<DeleteRangeRequest> deletions = request.hasPut() || store.keyCount() <= large.maxDeletedKeys()
-                ? List.of()
-                : LargeRequests.rangeDeletions(request);
+        if (large.usesFullLease(request, store)) {
+            return refuse(request, KvError.LEASE_TOO_LARGE);
+        }
+        List<DeleteRangeRequest> deletions =
+                request.hasPut() || large.allowsAny(store) ? List.of() : LargeRequests.rangeDeletions(request);
         if (deletions.isEmpty()) {
             return writeNow(request, responseType, limit);
         }
-        // Only a caller who may delete the keys learns that they are many.
         return readOn(large.scans(), () -> large.allows(deletions, store))
-                .thenCompose(fits -> fits
-                        ? writeNow(request, responseType, limit)
-                        : require(access -> access.require(request))
-                                .thenCompose(permitted ->
-                                        CompletableFuture.failedFuture(new KvException(KvError.DELETION_TOO_LARGE))));
+                .thenCompose(fits ->
+                        fits ? writeNow(request, responseType, limit) : refuse(request, KvError.DELETION_TOO_LARGE));
+    }
+
+    /** Only a caller who may write the keys learns that they are many. */
+    private <T> CompletableFuture<T> refuse(InternalRequest request, KvError error) {
+        return require(access -> access.require(request))
+                .thenCompose(permitted -> CompletableFuture.failedFuture(new KvException(error)));
     }
 
     private <T extends Message> CompletableFuture<T> writeNow(

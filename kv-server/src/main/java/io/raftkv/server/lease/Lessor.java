@@ -7,6 +7,7 @@ import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.Scheduler;
+import io.raftkv.server.mvcc.KeyWeight;
 import io.raftkv.server.mvcc.LeaseListener;
 import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.proto.InternalRequest;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -51,6 +53,9 @@ public final class Lessor implements LeaseListener, AutoCloseable {
     /** The maximum number of leases in one log entry. */
     private static final int LEASES_PER_ENTRY = 1_000;
 
+    /** An entry is applied atomically, in memory. So it ends several leases only if their keys have at most this {@link KeyWeight}. */
+    private static final int KEYS_PER_ENTRY = 50_000;
+
     /**
      * A lease and its end.
      *
@@ -63,6 +68,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
 
     private final Supplier<RaftStatus> status;
     private final Function<InternalRequest, CompletableFuture<?>> propose;
+    private final LongUnaryOperator weightOfKeys;
     private final LeaseClock clock;
     private final Loop loop;
     private final Queue<Runnable> news = new ConcurrentLinkedQueue<>();
@@ -81,13 +87,16 @@ public final class Lessor implements LeaseListener, AutoCloseable {
      *
      * @param status provides the Raft status of this member
      * @param propose proposes a request to the cluster
+     * @param weightOfKeys the {@link KeyWeight} of the keys of the lease with an id
      * @param electionTimeout half the maximum time until the members notice that their leader is missing
      */
     public Lessor(
             Scheduler scheduler,
             Supplier<RaftStatus> status,
             Function<InternalRequest, CompletableFuture<?>> propose,
+            LongUnaryOperator weightOfKeys,
             Duration electionTimeout) {
+        this.weightOfKeys = weightOfKeys;
         this.status = status;
         this.propose = propose;
         this.clock = new LeaseClock(scheduler.nanoTime(), MAX_STEP_NANOS, 2 * electionTimeout.toNanos());
@@ -207,16 +216,22 @@ public final class Lessor implements LeaseListener, AutoCloseable {
             return;
         }
         var due = new ArrayList<LeaseJudgement>();
+        long keys = 0;
         for (Counted next : byEnd) {
             if (next.end() > clock.now() || due.size() == LEASES_PER_ENTRY) {
                 break;
             }
+            keys += weightOfKeys.applyAsLong(next.lease().id());
+            if (keys > KEYS_PER_ENTRY && !due.isEmpty()) {
+                break;
+            }
             due.add(judgement(next, 0));
         }
+        boolean isFull = due.size() == LEASES_PER_ENTRY || keys > KEYS_PER_ENTRY;
         isProposing = true;
         var unused = propose(due).whenComplete((expired, failure) -> {
             isProposing = false;
-            if (failure == null && due.size() == LEASES_PER_ENTRY) {
+            if (failure == null && isFull) {
                 loop.wake(); // there may be more
             }
         });

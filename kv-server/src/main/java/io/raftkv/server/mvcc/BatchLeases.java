@@ -3,7 +3,9 @@ package io.raftkv.server.mvcc;
 import com.google.protobuf.ByteString;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 public final class BatchLeases {
     private final StoreTransaction transaction;
     private final List<Consumer<LeaseListener>> news = new ArrayList<>();
+
+    /** How the {@link KeyWeight} of each lease's keys has changed, since its end if it is among {@link #ended}. */
+    private final Map<Long, Long> weightChanges = new HashMap<>();
+
+    private final List<Long> ended = new ArrayList<>();
     private int count;
 
     /** @param count the number of existing leases */
@@ -42,6 +49,8 @@ public final class BatchLeases {
     /** Removes a lease's record. The {@link RevisionWriter} deletes its keys before. */
     public void end(long id) {
         count--;
+        ended.add(id);
+        weightChanges.remove(id);
         LeaseRecords.remove(transaction, id);
         news.add(listener -> listener.ended(id));
     }
@@ -57,6 +66,16 @@ public final class BatchLeases {
         if (to != 0) {
             LeaseRecords.attach(transaction, to, key);
         }
+        long weight = KeyWeight.of(key.size());
+        weightChanges.merge(from, -weight, Long::sum);
+        weightChanges.merge(to, weight, Long::sum);
+        weightChanges.remove(0L);
+    }
+
+    /** Applies the committed changes to the result of {@link LeaseRecords#weights}. */
+    public void update(Map<Long, Long> weights) {
+        ended.forEach(weights::remove);
+        weightChanges.forEach((id, change) -> weights.merge(id, change, Long::sum));
     }
 
     public boolean haveChanged() {

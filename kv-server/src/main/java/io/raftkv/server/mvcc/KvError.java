@@ -18,7 +18,10 @@ public enum KvError {
     DELETION_TOO_LARGE(
             "INVALID_ARGUMENT",
             "etcdserver: too many keys to delete at once; delete smaller ranges, of at most 500,000 keys for each GiB of a"
-                    + " member's memory"),
+                    + " member's memory, or fewer if they are longer than 128 bytes"),
+    LEASE_TOO_LARGE(
+            "INVALID_ARGUMENT",
+            "etcdserver: the lease has as many keys as a member can delete at once; use another lease"),
     ANSWER_TOO_LARGE(
             "RESOURCE_EXHAUSTED",
             "etcdserver: the response is too large, or too many large responses are being sent; read less at a time,"

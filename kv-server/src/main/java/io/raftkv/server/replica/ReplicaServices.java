@@ -200,6 +200,7 @@ public final class ReplicaServices {
                         resources.checks(),
                         replica.node()::status,
                         request -> replica.requests().propose(request, Message.class),
+                        replica.store().leases()::weightOfKeys,
                         settings.electionTimeout()));
         lessor.register(resources.registry());
         replica.store().leases().listen(lessor);

@@ -112,8 +112,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     /**
      * {@inheritDoc}
      *
-     * @throws StorageException if an entry cannot be decoded or the storage fails. In that case nothing of the batch
-     *     was applied, and the server must stop
+     * @throws StorageException if an entry cannot be decoded or the storage fails. The server must then stop. The store
+     *     has the effects of exactly the entries up to its applied index
      */
     @Override
     public List<KvResult> apply(List<LogEntry> commands) {
@@ -124,12 +124,15 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     public List<KvResult> apply(List<LogEntry> commands, IntPredicate isAwaited) {
         List<KvResult> results = new ArrayList<>(commands.size());
         var limit = new BatchLimit(maxAnswerBytes);
-        try (var batch = store.newBatch()) {
-            for (LogEntry command : commands) {
-                var answer = isAwaited.test(results.size()) ? ResponseSize.in(limit) : ResponseSize.forNobody();
-                results.add(apply(batch, decode(command), command.index(), answer));
+        while (results.size() < commands.size()) {
+            try (var batch = store.newBatch()) {
+                while (results.size() < commands.size() && !batch.isFull()) {
+                    LogEntry command = commands.get(results.size());
+                    var answer = isAwaited.test(results.size()) ? ResponseSize.in(limit) : ResponseSize.forNobody();
+                    results.add(apply(batch, decode(command), command.index(), answer));
+                }
+                batch.commit(commands.get(results.size() - 1).index());
             }
-            batch.commit(commands.getLast().index());
         }
         return results;
     }

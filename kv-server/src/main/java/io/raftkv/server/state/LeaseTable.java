@@ -2,6 +2,7 @@ package io.raftkv.server.state;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.server.mvcc.BatchLeases;
+import io.raftkv.server.mvcc.KeyWeight;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.LeaseListener;
 import io.raftkv.server.mvcc.LeaseRecords;
@@ -15,6 +16,8 @@ import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The leases in a {@link MvccStore}: reads them on any thread, and tells a listener about their changes. */
@@ -27,6 +30,7 @@ public final class LeaseTable {
 
     private final MvccStore mvcc;
     private final OrderedStore store;
+    private final Map<Long, Long> weights = new ConcurrentHashMap<>();
     private volatile int leaseCount;
 
     /**
@@ -41,6 +45,12 @@ public final class LeaseTable {
         this.mvcc = mvcc;
         this.store = store;
         this.leaseCount = LeaseRecords.all(view).size();
+        weights.putAll(LeaseRecords.weights(view));
+    }
+
+    /** The {@link KeyWeight} of the keys that are attached to a lease; 0 if it does not exist. Does not block. */
+    public long weightOfKeys(long lease) {
+        return weights.getOrDefault(lease, 0L);
     }
 
     int count() {
@@ -119,6 +129,7 @@ public final class LeaseTable {
         synchronized (leaseNews) {
             transaction.commit();
             leaseCount = changed.count();
+            changed.update(weights);
             changed.tell(leaseListener);
         }
     }
@@ -128,6 +139,10 @@ public final class LeaseTable {
         synchronized (leaseNews) {
             var all = all();
             leaseCount = all.size();
+            try (var view = store.view()) {
+                weights.clear();
+                weights.putAll(LeaseRecords.weights(view));
+            }
             leaseListener.replaced(all);
         }
     }

@@ -6,11 +6,14 @@ import static io.raftkv.server.mvcc.Requests.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.mvcc.Requests;
 import io.raftkv.server.mvcc.TestStore;
+import io.raftkv.server.proto.InternalRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,36 @@ class LargeRequestsTest {
                 .isEqualTo(KvError.DELETION_TOO_LARGE);
         assertThat(member.await(store.deleteRange(delete("b", "z").build())).getDeleted())
                 .isEqualTo(3);
+    }
+
+    @Test
+    void longKeysCountAsSeveralInADeletion() {
+        var store = with(new LargeRequests(Runnable::run, 10));
+        for (String letter : List.of("x", "y")) {
+            member.await(store.put(Requests.put(letter.repeat(6 * 128), "").build()));
+        }
+
+        assertThat(member.refusal(store.deleteRange(delete("x", "z").build()))).isEqualTo(KvError.DELETION_TOO_LARGE);
+        assertThat(member.await(store.deleteRange(delete("a", "y").build())).getDeleted())
+                .isEqualTo(5);
+    }
+
+    @Test
+    void leaseGetsNoMoreKeysThanItsEndCanDelete() {
+        var store = with(new LargeRequests(Runnable::run, 3));
+        var grant = InternalRequest.newBuilder()
+                .setGrantLease(LeaseGrantRequest.newBuilder().setID(7).setTTL(60));
+        member.await(store.propose(grant.build(), LeaseGrantResponse.class));
+        member.await(store.put(Requests.put("a", "").setLease(7).build()));
+        member.await(store.put(Requests.put("x".repeat(200), "").setLease(7).build()));
+        var more = Requests.put("b", "").setLease(7);
+
+        assertThat(member.refusal(store.put(more.build()))).isEqualTo(KvError.LEASE_TOO_LARGE);
+        assertThat(member.refusal(store.txn(txn(op(more)).build()))).isEqualTo(KvError.LEASE_TOO_LARGE);
+
+        member.await(store.deleteRange(delete("a").build()));
+        member.await(store.put(more.build()));
+        assertThat(member.store().leases().weightOfKeys(7)).isEqualTo(3);
     }
 
     @Test

@@ -33,7 +33,11 @@ class LeaseRequestsTest {
         var following =
                 new RaftStatus(1, RoleName.FOLLOWER, 1, LEADER, 1, 1, 1, 1, Configuration.NONE, true, List.of());
         var lessor = new Lessor(
-                member.environment(), () -> following, request -> new CompletableFuture<>(), ELECTION_TIMEOUT);
+                member.environment(),
+                () -> following,
+                request -> new CompletableFuture<>(),
+                lease -> 0,
+                ELECTION_TIMEOUT);
         member.store().leases().listen(lessor);
         leases = new LeaseRequests(
                 member.replicated(),

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when a member considers leases expired. The leases last ten seconds. */
 class LessorTest {
@@ -28,6 +30,7 @@ class LessorTest {
     private long leader = 1;
     private long term = 1;
     private Lessor lessor;
+    private long keysOfEachLease;
 
     @BeforeEach
     void start() {
@@ -38,6 +41,7 @@ class LessorTest {
                     proposed.add(request);
                     return outcome;
                 },
+                lease -> keysOfEachLease,
                 ELECTION_TIMEOUT);
         environment.run();
     }
@@ -184,6 +188,17 @@ class LessorTest {
                 .matches(judgement -> judgement.getId() == 7 && judgement.getRenewedAt() == 1)
                 .extracting(LeaseJudgement::getSecondsLeft)
                 .isEqualTo(3_301L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 3", "20000, 2", "1000000, 1"})
+    void oneEntryEndsFewerLeasesIfTheyHaveManyKeys(long keys, int leases) {
+        keysOfEachLease = keys;
+        outcome = new CompletableFuture<>();
+        lessor.replaced(List.of(lease(7, 1), lease(8, 1), lease(9, 1)));
+        letPass(11);
+
+        assertThat(expired()).hasSize(leases);
     }
 
     @Test

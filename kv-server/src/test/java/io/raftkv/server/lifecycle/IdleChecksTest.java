@@ -90,6 +90,7 @@ class IdleChecksTest {
                     return new RaftStatus(1, RoleName.LEADER, 1, 1, 1, 1, 1, 1, Configuration.NONE, true, List.of());
                 },
                 request -> CompletableFuture.completedFuture(proposed.add(request)),
+                lease -> 0,
                 Duration.ofSeconds(1));
         checksIn(11);
         assertThat(checksIn(60)).isZero();

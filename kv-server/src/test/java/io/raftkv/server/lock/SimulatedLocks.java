@@ -48,6 +48,7 @@ public final class SimulatedLocks {
                 member.environment(),
                 member.node()::status,
                 request -> replicated.propose(request, Message.class),
+                lease -> 0,
                 ELECTION_TIMEOUT);
         member.store().leases().listen(lessor);
         leases = new LeaseRequests(

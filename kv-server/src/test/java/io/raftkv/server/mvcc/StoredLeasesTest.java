@@ -61,6 +61,31 @@ class StoredLeasesTest {
     }
 
     @Test
+    void weightOfKeysFollowsMovesAndAReusedIdAndSurvivesARestart() throws Exception {
+        var memory = new MemoryStore();
+        var running = new MvccStore(memory);
+        try (var batch = running.newBatch()) {
+            grant(batch, 1);
+            grant(batch, 2);
+            batch.put(Requests.put("moved", "").setLease(1).build());
+            batch.put(Requests.put("ended", "").setLease(1).build());
+            batch.commit(1);
+        }
+        try (var batch = running.newBatch()) {
+            batch.put(Requests.put("moved", "").setLease(2).build());
+            batch.revoke(LeaseRevokeRequest.newBuilder().setID(1).build());
+            grant(batch, 1);
+            batch.put(Requests.put("k".repeat(300), "").setLease(1).build());
+            batch.commit(2);
+        }
+
+        for (var each : List.of(running, new MvccStore(memory))) {
+            assertThat(each.leases().weightOfKeys(1)).isEqualTo(3);
+            assertThat(each.leases().weightOfKeys(2)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void tooManyLeasesAreRefused() throws Exception {
         try (var batch = store.newBatch()) {
             for (int id = 1; id <= ApplyBatch.MAX_LEASES; id++) {

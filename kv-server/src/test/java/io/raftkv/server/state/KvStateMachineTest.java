@@ -32,8 +32,10 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.memory.MemoryStore;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -249,6 +251,22 @@ class KvStateMachineTest {
                 .hasMessageContaining("directory store")
                 .hasMessageContaining(
                         "has format version 11, but this release knows only versions up to 10: start the release");
+    }
+
+    @Test
+    void shortEntriesThatWriteMuchAreCommittedInParts() {
+        machine.apply(List.of(entry(1, InternalRequest.newBuilder().setPut(put("a", "v".repeat(1 << 20))))));
+        var rewrite = InternalRequest.newBuilder().setPut(put("a", "").setIgnoreValue(true));
+        var commits = new ArrayList<Long>();
+        store.onChange(() -> commits.add(store.state().appliedIndex()));
+
+        var results = machine.apply(LongStream.rangeClosed(2, 21)
+                .mapToObj(index -> entry(index, rewrite))
+                .toList());
+
+        assertThat(results).hasSize(20);
+        assertThat(commits).containsExactly(17L, 21L);
+        assertThat(store.state().revision()).isEqualTo(22);
     }
 
     @Test
