@@ -76,7 +76,7 @@ public final class Departure extends ClientStreamTracer.Factory {
                 if (passGate()) {
                     applier.apply(new Metadata());
                 } else {
-                    applier.fail(Status.CANCELLED.withDescription("connecting took longer than the dial timeout"));
+                    applier.fail(Status.CANCELLED.withDescription("the server was not ready within the dial timeout"));
                 }
             }
         };

@@ -153,8 +153,7 @@ final class UnaryCall<Q, A> {
                                 attemptNanos(),
                                 TimeUnit.NANOSECONDS,
                                 connections.environment().clock()))
-                        .withCallCredentials(
-                                channel.getState(false) == ConnectivityState.READY ? null : departure.gate())
+                        .withCallCredentials(departure.gate())
                         .withStreamTracerFactory(departure));
         var headers = new Metadata();
         if (kind.needsLeader()) {
