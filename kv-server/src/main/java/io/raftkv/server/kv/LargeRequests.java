@@ -1,6 +1,7 @@
 package io.raftkv.server.kv;
 
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
+import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
@@ -54,14 +55,27 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
                         <= maxDeletedKeys / KeyWeight.of(store.keys().maxKeyBytes());
     }
 
-    /** Whether a request may put a key with a lease that has reached the limit. The end of that lease could not be refused. */
-    boolean usesFullLease(InternalRequest request, MvccStore store) {
-        return isFull(request.getPut().getLease(), store)
-                || (request.hasTxn()
-                        && !allowsAny(store)
-                        && operations(request.getTxn())
-                                .anyMatch(operation ->
-                                        isFull(operation.getRequestPut().getLease(), store)));
+    /** The puts of a request, in either branch, whose lease has reached the limit. The end of a lease cannot be refused. Does not block. */
+    List<PutRequest> putsWithFullLease(InternalRequest request, MvccStore store) {
+        if (request.hasTxn() && !allowsAny(store)) {
+            return operations(request.getTxn())
+                    .map(RequestOp::getRequestPut)
+                    .filter(put -> isFull(put.getLease(), store))
+                    .toList();
+        }
+        return isFull(request.getPut().getLease(), store) ? List.of(request.getPut()) : List.of();
+    }
+
+    /** Whether the key of each put already has the lease of that put. */
+    static boolean areAttached(List<PutRequest> puts, MvccStore store) throws KvException {
+        for (PutRequest put : puts) {
+            var found =
+                    store.range(RangeRequest.newBuilder().setKey(put.getKey()).build());
+            if (found.getKvsCount() == 0 || found.getKvs(0).getLease() != put.getLease()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isFull(long lease, MvccStore store) {

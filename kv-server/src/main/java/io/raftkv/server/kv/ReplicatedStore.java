@@ -410,9 +410,18 @@ public final class ReplicatedStore {
 
     private <T extends Message> CompletableFuture<T> write(
             InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        if (large.usesFullLease(request, store)) {
-            return refuse(request, KvError.LEASE_TOO_LARGE);
+        List<PutRequest> puts = large.putsWithFullLease(request, store);
+        if (puts.isEmpty()) {
+            return writeIfDeletionsFit(request, responseType, limit);
         }
+        return readOn(large.scans(), () -> LargeRequests.areAttached(puts, store))
+                .thenCompose(addsNoKey -> addsNoKey
+                        ? writeIfDeletionsFit(request, responseType, limit)
+                        : refuse(request, KvError.LEASE_TOO_LARGE));
+    }
+
+    private <T extends Message> CompletableFuture<T> writeIfDeletionsFit(
+            InternalRequest request, Class<T> responseType, ResponseLimit limit) {
         List<DeleteRangeRequest> deletions =
                 request.hasPut() || large.allowsAny(store) ? List.of() : LargeRequests.rangeDeletions(request);
         if (deletions.isEmpty()) {

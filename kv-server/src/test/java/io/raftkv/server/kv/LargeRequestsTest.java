@@ -73,6 +73,7 @@ class LargeRequestsTest {
         assertThat(member.refusal(store.put(more.build()))).isEqualTo(KvError.LEASE_TOO_LARGE);
         assertThat(member.refusal(store.txn(txn(op(more)).build()))).isEqualTo(KvError.LEASE_TOO_LARGE);
 
+        member.await(store.put(Requests.put("a", "changed").setLease(7).build()));
         member.await(store.deleteRange(delete("a").build()));
         member.await(store.put(more.build()));
         assertThat(member.store().leases().weightOfKeys(7)).isEqualTo(3);
