@@ -212,7 +212,7 @@ final class BlindMistakes {
                     1,
                     ofServer(
                             "state.KvStateMachine",
-                            "batch.commit(commands.getLast().index());",
+                            "batch.commit(commands.get(results.size() - 1).index());",
                             "batch.commit(commands.getFirst().index());")));
 
     private BlindMistakes() {}

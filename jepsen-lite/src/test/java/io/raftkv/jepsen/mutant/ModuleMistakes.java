@@ -116,13 +116,12 @@ final class ModuleMistakes {
                     "after a failed proposal to end leases the lessor never proposes another",
                     "kv-server",
                     "server.lease.Lessor",
-                    "            isProposing = false;\n"
-                            + "            if (failure == null && due.size() == LEASES_PER_ENTRY) {",
+                    "            isProposing = false;\n" + "            if (failure == null && isFull) {",
                     "            if (failure != null) {\n"
                             + "                return;\n"
                             + "            }\n"
                             + "            isProposing = false;\n"
-                            + "            if (due.size() == LEASES_PER_ENTRY) {"),
+                            + "            if (isFull) {"),
             bug(
                     "a resumed watch moves its position to the server's revision when it is accepted",
                     "kv-client",

@@ -101,8 +101,8 @@ final class StoreMistakes {
                     1,
                     ofServer(
                             "mvcc.RevisionWriter",
-                            "while (batch.size() == deletesPerStep);",
-                            "while (batch.size() > deletesPerStep);")),
+                            "while (batch.isFull());",
+                            "while (batch.keys.size() > deletesPerStep);")),
             // A watch receives no more events and is not cancelled either. Its client was too slow for a moment.
             Mutant.of(
                     "a watch is never resumed after its client did not accept an event",
@@ -183,17 +183,17 @@ final class StoreMistakes {
                     "a count of keys takes back the changes of its own revision",
                     Trial.DRAWN,
                     1,
-                    ofServer("mvcc.RangeCounts", "change.revision() <= revision", "change.revision() < revision")),
+                    ofServer(
+                            "mvcc.RangeCounts",
+                            "count = hasChanges ? -differenceAfter(revision,",
+                            "count = hasChanges ? -differenceAfter(revision - 1,")),
             // A deleted key returns on one member after a later compaction. That member was restarted during a
             // compaction with more than 1,000 events, and the key had been written several times before.
             Mutant.of(
                     "a compaction counts as finished after its first batch",
                     Trial.DRAWN,
                     1,
-                    ofServer(
-                            "mvcc.Compaction",
-                            "} else {\n                recordFinished(transaction, goal);\n            }",
-                            "}\n recordFinished(transaction, goal);")),
+                    ofServer("mvcc.Compaction", "found ? finished : goal", "goal")),
             // A write in a session is executed twice. Its first attempt waits on a member without a leader, while the
             // client repeats the write elsewhere, gets the answer and goes on.
             Mutant.of(
