@@ -61,7 +61,7 @@ public final class Compaction implements AutoCloseable {
     /** Why processing has stopped, or null. Written with the lock of {@link #waiting}. */
     private volatile @Nullable Throwable failure;
 
-    /** At first it is set, because an earlier process may have ended before it could have them dropped. */
+    /** The store's markers of freed entries, not the deletions of users. At first, an earlier process may have left some. */
     private final AtomicBoolean hasLeftTombstones = new AtomicBoolean(true);
 
     private volatile long target;
@@ -115,7 +115,7 @@ public final class Compaction implements AutoCloseable {
         if (!freesMore) {
             reclamation.run(() -> finished == target);
         }
-        if (!freesMore && hasLeftTombstones.getAndSet(false)) {
+        if (!freesMore && !countsMore && hasLeftTombstones.getAndSet(false)) {
             store.dropTombstones();
         }
         waitsForSpace = migrated == ValueMigration.Outcome.WAITS_FOR_SPACE;
@@ -305,7 +305,7 @@ public final class Compaction implements AutoCloseable {
         return !VersionKey.isTombstone(version.key()) && version.version() == 1;
     }
 
-    /** Returns the number of bytes read. The cursor needs no end, because any version but a first one is followed by its predecessor. */
+    /** Returns the number of bytes read. The cursor needs no end: the predecessor comes next, except for the few events seen twice. */
     private long freePrevious(byte[] versionKey, long goal, Cursor keys, StoreTransaction transaction) {
         long read = 0;
         boolean found = keys.seek(versionKey, null);

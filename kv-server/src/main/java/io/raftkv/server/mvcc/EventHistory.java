@@ -26,6 +26,8 @@ public final class EventHistory implements AutoCloseable {
     /** Reading so much counts as one more event, so that passing long unwanted ones ends a part, too. */
     private static final int READ_BYTES_PER_EVENT = 16 << 10;
 
+    private static final byte[] NOT_READ = {};
+
     /**
      * What to read.
      *
@@ -81,8 +83,7 @@ public final class EventHistory implements AutoCloseable {
                 }
                 byte[] record = revisions.value();
                 var withValue = EventRecord.version(record);
-                var withoutValue =
-                        new StoredVersion(withValue == null ? record : withValue.key(), StoredVersion.TOMBSTONE);
+                var withoutValue = new StoredVersion(withValue == null ? record : withValue.key(), NOT_READ);
                 if (wanted.isWanted().test(new PastEvent(this, withoutValue))) {
                     var version = withValue == null ? stored(opened, record) : withValue;
                     events.add(new PastEvent(this, version));

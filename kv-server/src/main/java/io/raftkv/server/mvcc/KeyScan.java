@@ -23,6 +23,7 @@ public final class KeyScan {
     private final @Nullable RangeCounts ranges;
     private byte @Nullable [] current;
     private boolean started;
+    private boolean hasEnded;
 
     /** For how many more keys the scan seeks immediately. */
     private int jumpsAtOnce;
@@ -51,15 +52,16 @@ public final class KeyScan {
         this.end = interval.end();
     }
 
-    /** Moves to the next key, or to the first one at the beginning. Returns false if there is none. */
+    /** Moves to the next key, or to the first one at the beginning. Returns false if there is none, which ends the scan. */
     public boolean next() {
-        if (started && interval.isSingleKey()) {
+        if (hasEnded) {
             return false;
         }
         byte[] previous = current;
         deletedKeys = 0;
         boolean found = settle(started ? leave() : seekStart());
         started = true;
+        hasEnded = !found || interval.isSingleKey();
         if (ranges != null && deletedKeys >= ranges.minKeysPerGap()) {
             ByteString start = previous == null ? interval.key() : Interval.keyAfter(VersionKey.userKey(previous));
             ranges.addGap(start, afterDeleted, deletedKeys, revision);

@@ -93,7 +93,7 @@ public final class RangeCounts {
     private final long maxChangeBytes;
     private final NavigableMap<byte[], Range> ranges = new TreeMap<>(Arrays::compareUnsigned);
     private final KeyGaps gaps;
-    private final Set<Range> toSplit = new LinkedHashSet<>();
+    private final Set<Range> toScan = new LinkedHashSet<>();
 
     /** All changes after the revision {@link #changesAfter}, oldest first. */
     private final Deque<Change> changes = new ArrayDeque<>();
@@ -111,6 +111,7 @@ public final class RangeCounts {
     public RangeCounts(int minKeysPerRange, long maxChangeBytes, long revision) {
         this.minKeysPerRange = minKeysPerRange;
         this.maxChangeBytes = maxChangeBytes;
+        // About 1,000 revisions by default, and few enough for a simulation with small limits to join gaps.
         this.gaps = new KeyGaps(maxChangeBytes, /* minAgeToJoin= */ 16L * minKeysPerRange);
         clear(revision);
     }
@@ -121,7 +122,7 @@ public final class RangeCounts {
         all.isCounted = revision == StoreState.EMPTY.revision();
         ranges.clear();
         ranges.put(all.start, all);
-        toSplit.clear();
+        toScan.clear();
         gaps.clear();
         changes.clear();
         changesAfter = revision;
@@ -165,7 +166,7 @@ public final class RangeCounts {
     private void countDeletions(Range range, long deletions) {
         range.deletions += deletions;
         if (range.deletions >= DELETIONS_PER_SCAN) {
-            toSplit.add(range);
+            toScan.add(range);
         }
     }
 
@@ -213,7 +214,7 @@ public final class RangeCounts {
 
     private void splitLaterIfLong(Range range) {
         if (!range.isCounted || range.count > 2 * Math.max(keysPerRange(), range.unsplitCount)) {
-            toSplit.add(range);
+            toScan.add(range);
         }
     }
 
@@ -228,7 +229,7 @@ public final class RangeCounts {
             first.getValue().count += second.getValue().count;
             first.getValue().changedAt = revision;
             countDeletions(first.getValue(), second.getValue().deletions);
-            toSplit.remove(second.getValue());
+            toScan.remove(second.getValue());
             ranges.remove(second.getKey());
         }
     }
@@ -319,7 +320,7 @@ public final class RangeCounts {
 
     /** Whether {@link #step} has something to do. */
     synchronized boolean hasWork() {
-        return !toSplit.isEmpty();
+        return !toScan.isEmpty();
     }
 
     /**
@@ -351,10 +352,10 @@ public final class RangeCounts {
         byte[] end;
         long wanted;
         synchronized (this) {
-            if (toSplit.isEmpty()) {
+            if (toScan.isEmpty()) {
                 return false;
             }
-            range = toSplit.iterator().next();
+            range = toScan.iterator().next();
             end = ranges.higherKey(range.start);
             wanted = keysPerRange();
         }
@@ -374,14 +375,15 @@ public final class RangeCounts {
     private synchronized boolean split(Range range, byte @Nullable [] key, long countThen, long revision) {
         // The range has changed since the revision, and not all those changes are known any more.
         boolean isOutdated = revision < changesAfter && revision < range.changedAt;
-        if (isOutdated || !toSplit.remove(range)) {
+        if (isOutdated || !toScan.remove(range)) {
             return false;
         }
+        long deletions = range.deletions;
         range.deletions = 0;
         if (key == null && range.isCounted) {
             range.unsplitCount = countThen;
             splitLaterIfLong(range);
-            return !toSplit.contains(range); // otherwise it has grown after the revision
+            return !toScan.contains(range); // otherwise it has grown after the revision
         }
         long count = countThen + differenceAfter(revision, range.start, key);
         if (key != null) {
@@ -390,6 +392,7 @@ public final class RangeCounts {
             rest.isCounted = range.isCounted;
             ranges.put(key, rest);
             splitLaterIfLong(rest);
+            countDeletions(rest, deletions); // the scan has not seen that part
         }
         total += range.isCounted ? 0 : count;
         range.count = count;

@@ -17,7 +17,7 @@ final class Reclamation {
 
     private boolean closed;
 
-    /** @param onReset called when a successful run has reset {@link #freedBytes} */
+    /** @param onReset called when a run has reset {@link #freedBytes} */
     Reclamation(OrderedStore store, Runnable onReset) {
         this.onReset = onReset;
         this.store = store;
@@ -65,8 +65,8 @@ final class Reclamation {
             } finally {
                 freedBytes.set(0);
             }
+            onReset.run();
             if (isReclaimed) {
-                onReset.run();
                 answer.complete(null);
             } else {
                 answer.completeExceptionally(new KvException(KvError.NO_SPACE));

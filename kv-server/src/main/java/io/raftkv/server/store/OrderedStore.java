@@ -141,7 +141,8 @@ public interface OrderedStore extends AutoCloseable {
 
     /**
      * Has long runs of deleted entries in {@link Space#KEYS} merged away, so that cursors no longer step over them. Most of that happens
-     * later, in the background. Does nothing if there are few, or if disk space is scarce. For the thread that calls {@link #reclaim()}.
+     * later, in the background, but the first call may merge that whole space before it returns. Does nothing if there are few, or if
+     * disk space is scarce. For the thread that calls {@link #reclaim()}.
      */
     default void dropTombstones() {}
 

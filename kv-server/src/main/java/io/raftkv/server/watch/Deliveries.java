@@ -192,7 +192,7 @@ final class Deliveries {
             }
             serve(past, together);
             for (OpenWatch watch : together.all()) {
-                // One that the read has not reached keeps its place in the queue.
+                // One that the read has not reached keeps its place in the queue, unless it is up to date anyway.
                 if (watch.next() <= past.nextRevision() || watch.next() > served) {
                     watch.moveTo(past.nextRevision());
                     place(watch);

@@ -22,7 +22,7 @@ final class RocksCursor implements Cursor {
 
     private @Nullable RocksIterator iterator;
 
-    // The iterator refers to these. They are null if it ends with the region.
+    // The iterator's end, and the native objects that must outlive it. All are null if it ends with the region.
     private byte @Nullable [] end;
     private @Nullable Slice upperBound;
     private @Nullable ReadOptions boundedOptions;
