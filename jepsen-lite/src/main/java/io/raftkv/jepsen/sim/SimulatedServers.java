@@ -56,7 +56,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -479,9 +478,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         comparable.forEach(id -> records.put(id, unobserved(() -> {
             try (var view = Objects.requireNonNull(memories.get(id)).view()) {
                 // A member may have no space for the migration, which changes records but no answer.
-                return ValueMigration.isPending(view)
-                        ? Set.<String>of()
-                        : new LinkedHashSet<>(StoreContents.contents(view));
+                return ValueMigration.isPending(view) ? Set.<String>of() : StoreContents.replicated(view);
             }
         })));
         records.values().removeIf(Set::isEmpty);

@@ -193,7 +193,7 @@ final class StoreMistakes {
                     "a compaction counts as finished after its first batch",
                     Trial.DRAWN,
                     1,
-                    ofServer("mvcc.Compaction", "found ? finished : goal", "goal")),
+                    ofServer("mvcc.Compaction", "if (!found) {", "if (true) {")),
             // A write in a session is executed twice. Its first attempt waits on a member without a leader, while the
             // client repeats the write elsewhere, gets the answer and goes on.
             Mutant.of(

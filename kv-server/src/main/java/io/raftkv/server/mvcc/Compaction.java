@@ -1,5 +1,6 @@
 package io.raftkv.server.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.Scheduler;
@@ -38,6 +39,12 @@ import org.slf4j.LoggerFactory;
  * <p>It never writes a key that the applier writes, and never changes the newest revision or {@link StoreState}.
  */
 public final class Compaction implements AutoCloseable {
+    /**
+     * The record of {@link #reclaimableBytes} in {@link Space#META}, so that they do not count against the quota after a restart. It
+     * differs between members, because each reclaims space at its own time. Earlier releases ignore it.
+     */
+    public static final ByteString FREED_KEY = ByteString.copyFromUtf8("compaction.freed");
+
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
     private static final byte[] FINISHED_KEY = "compaction.finished".getBytes(StandardCharsets.US_ASCII);
     private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
@@ -278,7 +285,10 @@ public final class Compaction implements AutoCloseable {
                 work += free(revisions.key(), revisions.value(), goal, keys, transaction);
                 found = revisions.next();
             }
-            recordProgress(transaction, found ? finished : goal);
+            if (!found) {
+                recordFinished(transaction, goal);
+            }
+            recordFreedBytes(transaction);
             transaction.commit();
             if (found) {
                 position = Revision.decode(revisions.key());
@@ -356,23 +366,22 @@ public final class Compaction implements AutoCloseable {
         transaction.put(Space.META, FINISHED_KEY, BigEndian.of(revision));
     }
 
-    /** Includes {@link #reclaimableBytes}, so that they do not count against the quota after a restart. Earlier releases ignore them. */
-    private void recordProgress(StoreTransaction transaction, long revision) {
-        transaction.put(Space.META, FINISHED_KEY, BigEndian.of(revision, reclamation.freedBytes()));
+    private void recordFreedBytes(StoreTransaction transaction) {
+        transaction.put(Space.META, FREED_KEY.toByteArray(), BigEndian.of(reclamation.freedBytes()));
     }
 
     private void recordReclaimed() {
         synchronized (contents) {
             try (var transaction = store.begin()) {
-                recordProgress(transaction, finished);
+                recordFreedBytes(transaction);
                 transaction.commit();
             }
         }
     }
 
     private static long freedBytes(ReadView view) {
-        byte[] recorded = view.get(Space.META, FINISHED_KEY);
-        return recorded == null || recorded.length == Long.BYTES ? 0 : BigEndian.getLong(recorded, Long.BYTES);
+        byte[] recorded = view.get(Space.META, FREED_KEY.toByteArray());
+        return recorded == null ? 0 : BigEndian.getLong(recorded, 0);
     }
 
     private static long finished(ReadView view) {

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim.invariant;
 
+import io.raftkv.server.mvcc.Compaction;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
@@ -8,7 +9,9 @@ import io.raftkv.server.store.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The entries of a store as text, for comparisons and their explanations. */
 public final class StoreContents {
@@ -30,6 +33,17 @@ public final class StoreContents {
                     entries.add(entry(space, cursor.key(), cursor.value()));
                 }
             }
+        }
+        return entries;
+    }
+
+    /** All entries but the one that describes the member's own files. */
+    public static Set<String> replicated(ReadView view) {
+        var entries = new LinkedHashSet<>(contents(view));
+        byte[] key = Compaction.FREED_KEY.toByteArray();
+        byte[] freed = view.get(Space.META, key);
+        if (freed != null) {
+            entries.remove(entry(Space.META, key, freed));
         }
         return entries;
     }
