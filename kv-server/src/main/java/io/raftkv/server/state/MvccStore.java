@@ -162,7 +162,13 @@ public final class MvccStore {
 
     /** Starts a batch of writes. Close it before starting the next one. Called only by the applier. */
     public ApplyBatch newBatch() {
-        return new ApplyBatch(this, store.begin(), caches, recentEvents.newBatch(), limits);
+        var transaction = store.begin();
+        try {
+            return new ApplyBatch(this, transaction, caches, recentEvents.newBatch(), limits);
+        } catch (RuntimeException | Error e) {
+            transaction.close();
+            throw e;
+        }
     }
 
     /** Whether the store has become large, and {@link #separateValues} is still to be called. */
