@@ -90,6 +90,22 @@ final class FaultyRun {
         return new RandomFaults(random, servers, subjects).schedule(FAULTY_TIME);
     }
 
+    /** While the faults last, most servers are told now and then that the leader refuses connections, though it may be well. */
+    void scheduleFalseHints() {
+        var hints = simulation.random("hints");
+        for (long at = 0;
+                at < FAULTY_TIME.toNanos();
+                at += hints.nextLong(Duration.ofSeconds(1).toNanos())) {
+            simulation.schedule(at, () -> {
+                for (long leader : cluster.leaders()) {
+                    cluster.ids().stream()
+                            .filter(id -> id != leader && hints.nextInt(4) > 0)
+                            .forEach(id -> cluster.network().refuseConnection(new Link(id, leader)));
+                }
+            });
+        }
+    }
+
     Trace trace() {
         return cluster.trace();
     }

@@ -1,11 +1,17 @@
 package io.raftkv.raft.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.raftkv.raft.core.ReadPolicy;
+import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.RandomFaults.Subject;
+import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whole servers under random faults, seed by seed: P Figure 3, and what clients are promised. For a longer search: {@code
@@ -45,12 +51,47 @@ class RandomFaultsTest {
         assertThat(writes).as("acknowledged writes").isGreaterThan(SEEDS * 20L);
     }
 
+    /** Lease reads rely on the clocks, so those stay right. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void falseHintsThatTheLeaderIsDeadBreakNoPromise(boolean hasLeaseReads) {
+        var subjects = EnumSet.complementOf(EnumSet.of(Subject.CLOCKS));
+        long reads = 0;
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+            int servers = seed % 4 == 0 ? 5 : 3;
+            var run = new FaultyRun(
+                    seed,
+                    servers,
+                    FaultyRun.randomFaults(seed, servers, subjects),
+                    0,
+                    config -> hasLeaseReads ? withLeaseReads(config) : config);
+            run.scheduleFalseHints();
+            assertThatCode(run::run)
+                    .as("-Draftkv.sim.seed=%d -Draftkv.sim.seeds=1", seed)
+                    .doesNotThrowAnyException();
+            reads += run.readsServed();
+        }
+        assertThat(reads).as("reads served").isGreaterThan(SEEDS * 40L);
+    }
+
     @Test
     void sameSeedGivesTheSameTraceByteForByte() {
         for (long seed = 1; seed <= 3; seed++) {
             assertThat(traceOf(seed)).isEqualTo(traceOf(seed)).contains("S1", "AppendEntries");
         }
         assertThat(traceOf(1)).isNotEqualTo(traceOf(2));
+    }
+
+    private static RaftNodeConfig withLeaseReads(RaftNodeConfig usual) {
+        return new RaftNodeConfig(
+                usual.clusterId(),
+                usual.raft().withReadPolicy(new ReadPolicy.Lease(0.01)),
+                usual.storage(),
+                usual.maxPendingRequests(),
+                usual.maxCommandBytes(),
+                usual.requestTimeout(),
+                usual.persistEvery(),
+                usual.snapshots());
     }
 
     private static String traceOf(long seed) {
