@@ -83,7 +83,7 @@ class StoreInterleavingTest {
     @Test
     void reclamationThatIsClosedAnswersAllRequests() {
         Race.explore(race -> {
-            var reclamation = new Reclamation(new MemoryStore());
+            var reclamation = new Reclamation(new MemoryStore(), () -> {});
             var answers = new ArrayList<CompletableFuture<Void>>();
             race.thread(() -> answers.add(reclamation.request()));
             race.thread(
