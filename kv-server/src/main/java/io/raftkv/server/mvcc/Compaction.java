@@ -68,7 +68,7 @@ public final class Compaction implements AutoCloseable {
     /** Why processing has stopped, or null. Written with the lock of {@link #waiting}. */
     private volatile @Nullable Throwable failure;
 
-    /** The store's markers of freed entries, not the deletions of users. At first, an earlier process may have left some. */
+    /** Whether {@link OrderedStore#dropTombstones} is due. At first it is, because an earlier process may have left some. */
     private final AtomicBoolean hasLeftTombstones = new AtomicBoolean(true);
 
     private volatile long target;

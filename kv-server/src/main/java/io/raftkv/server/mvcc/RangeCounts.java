@@ -324,7 +324,8 @@ public final class RangeCounts {
     }
 
     /**
-     * Scans some ranges that are long, uncounted or have many deletions, and splits the long ones. For use by one thread, and not while a snapshot is installed.
+     * Scans some ranges that are long, uncounted or have many deletions, and splits the long ones. For use by one thread, and not
+     * while a snapshot is installed.
      *
      * @return whether there is more to do
      */

@@ -90,7 +90,7 @@ class DeadHistoryTest {
             batch.commit(store.state().appliedIndex() + 1);
         }
         while (store.compaction().step()) {
-            assertThat(workOf(Requests.get("missing"))).isLessThan(10);
+            assertThat(workOf(Requests.get("missing"))).isLessThan(PER_BATCH);
         }
         store = new MvccStore(files); // which knows no gaps
         await().atMost(Duration.ofMinutes(2)).until(() -> workOfReads() < LITTLE_WORK);
