@@ -410,12 +410,12 @@ class WatchesTest {
             store.put("busy", "");
         }
         store.put("quiet", "");
-        var newcomers = store.connect();
+        var newClient = store.connect();
         other.create("quiet", from(2));
         client.create("quiet", from(store.revision()));
 
         for (int turn = 1; turn <= 2 * readsPerPass + 2; turn++) {
-            newcomers.create("quiet", from(2));
+            newClient.create("quiet", from(2));
             store.serveOneTurn();
             if (turn == 2) {
                 assertThat(client.events()).hasSize(1);
