@@ -84,6 +84,11 @@ public final class KeyScan {
         return new StoredVersion(standing(), cursor.value());
     }
 
+    /** The visible version of the current key, with an empty value. */
+    public StoredVersion versionWithoutValue() {
+        return new StoredVersion(standing(), cursor.value(StoredVersion.HEADER_BYTES)).withoutValue();
+    }
+
     private byte[] standing() {
         if (current == null) {
             throw new IllegalStateException("the scan is not on a key");

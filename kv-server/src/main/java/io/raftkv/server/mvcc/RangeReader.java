@@ -43,7 +43,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         var interval = new Interval(request.getKey(), request.getRangeEnd());
         var keys = scan(interval, readRevision);
         if (interval.isSingleKey()) {
-            return ofSingleKey(keys.next() ? trimmed(keys.version(), request).withValue(view) : null, request, answer);
+            return ofSingleKey(keys.next() ? version(keys, request).withValue(view) : null, request, answer);
         }
         if (request.getCountOnly()) {
             return RangeResponse.newBuilder().setCount(counter.count(interval, readRevision));
@@ -60,7 +60,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
             @Nullable StoredVersion stored, RangeRequest request, ResponseSize answer) {
         var response = RangeResponse.newBuilder().setCount(stored == null ? 0 : 1);
         if (stored != null && !request.getCountOnly() && RangeOrder.passesFilters(request, stored)) {
-            StoredVersion version = trimmed(stored, request);
+            StoredVersion version = needsValue(request) ? stored : stored.withoutValue();
             if (answer.add(version)) {
                 response.addKvs(pair(version, request));
             }
@@ -96,7 +96,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         long limit = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
         var versions = new ArrayList<StoredVersion>();
         while (versions.size() < limit && keys.next()) {
-            versions.add(trimmed(keys.version(), request));
+            versions.add(version(keys, request));
             if (!answer.add(versions.getLast())) {
                 return RangeResponse.newBuilder();
             }
@@ -133,7 +133,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         long bytes = 0;
         boolean hasMore = keys.next();
         while (hasMore && versions.size() < limit && bytes < enoughBytes && answer.isWanted()) {
-            StoredVersion version = trimmed(keys.version(), request);
+            StoredVersion version = version(keys, request);
             answer.add(version);
             versions.add(version);
             bytes += ResponseSize.sizeOf(version);
@@ -171,7 +171,7 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         long count = 0;
         while (answer.isWanted() && keys.next()) {
             count++;
-            StoredVersion version = trimmed(keys.version(), request);
+            StoredVersion version = version(keys, request);
             if (RangeOrder.passesFilters(request, version)) {
                 selected.add(
                         request.getSortTarget() == RangeRequest.SortTarget.VALUE ? version.withValue(view) : version);
@@ -181,10 +181,13 @@ public record RangeReader(ReadView view, Cursor cursor, long revision, long comp
         return response.setCount(count).setMore(selected.hasMore());
     }
 
-    /** The same version, with its value only if that is needed. */
-    private static StoredVersion trimmed(StoredVersion stored, RangeRequest request) {
-        boolean needsValue = !request.getKeysOnly() || request.getSortTarget() == RangeRequest.SortTarget.VALUE;
-        return needsValue ? stored : stored.withoutValue();
+    /** The current version of a scan, with its value only if that is needed. */
+    private static StoredVersion version(KeyScan keys, RangeRequest request) {
+        return needsValue(request) ? keys.version() : keys.versionWithoutValue();
+    }
+
+    private static boolean needsValue(RangeRequest request) {
+        return !request.getKeysOnly() || request.getSortTarget() == RangeRequest.SortTarget.VALUE;
     }
 
     private static KeyValue pair(StoredVersion version, RangeRequest request) {

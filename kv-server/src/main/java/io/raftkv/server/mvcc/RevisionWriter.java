@@ -206,9 +206,10 @@ public final class RevisionWriter implements TxnRunner.Source {
         var scan = scan(interval, revision());
         while (!found.isFull() && scan.next()) {
             found.add(scan.userKey());
-            if (looksForLeases && scan.version().lease() != 0) {
+            long lease = looksForLeases ? scan.versionWithoutValue().lease() : 0;
+            if (lease != 0) {
                 leased.add(found.keys.getLast());
-                ids.add(scan.version().lease());
+                ids.add(lease);
             }
             if (request.getPrevKv() && answer.isWanted()) {
                 var previous = scan.version();

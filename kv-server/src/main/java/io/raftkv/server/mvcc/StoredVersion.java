@@ -24,6 +24,9 @@ public record StoredVersion(byte[] key, byte[] stored) {
     private static final int LEASE_AT = 2 * Long.BYTES;
     private static final int VALUE_AT = 3 * Long.BYTES;
 
+    /** So much of a stored value is enough for {@link #withoutValue}. */
+    static final int HEADER_BYTES = VALUE_AT + Integer.BYTES;
+
     /** The stored value of a tombstone. */
     public static final byte[] TOMBSTONE = {};
 

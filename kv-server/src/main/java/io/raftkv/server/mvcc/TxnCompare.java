@@ -24,7 +24,7 @@ final class TxnCompare {
             return !needsValue && accepts(compare, order(NewestVersion.notAliveAt(source.revision()), compare));
         }
         do {
-            var stored = needsValue ? scan.version().withValue(source.view()) : scan.version();
+            var stored = needsValue ? scan.version().withValue(source.view()) : scan.versionWithoutValue();
             int order = needsValue
                     ? ByteString.unsignedLexicographicalComparator().compare(stored.value(), compare.getValue())
                     : order(NewestVersion.of(stored, source.revision()), compare);

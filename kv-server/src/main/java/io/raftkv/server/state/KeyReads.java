@@ -25,6 +25,7 @@ import io.raftkv.server.permissions.Access;
 import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +149,18 @@ public final class KeyReads {
         });
     }
 
+    /** The total size of the current values of these keys. */
+    public long valueBytes(List<ByteString> userKeys) throws KvException {
+        return read(Caller.MEMBER, ResponseLimit.UNLIMITED, (access, reader, answer) -> {
+            long bytes = 0;
+            for (ByteString key : userKeys) {
+                var found = reader.scan(new Interval(key, ByteString.EMPTY), reader.revision());
+                bytes += found.next() ? found.version().valueBytes() : 0;
+            }
+            return bytes;
+        });
+    }
+
     /** Whether reading these keys is certain to be quick. Does not block. */
     public boolean areFew(ByteString key, ByteString rangeEnd) {
         return rangeEnd.isEmpty() || counts.hasFewKeys(new Interval(key, rangeEnd));
@@ -170,9 +183,11 @@ public final class KeyReads {
     /** Reads keys and permissions from one view. Refuses a response that does not fit into {@code limit}. */
     private <T> T read(Caller caller, ResponseLimit limit, Reading<T> reading) throws KvException {
         var answer = ResponseSize.in(limit);
+        var before = mvcc.settled();
         try (var view = store.view();
                 var keys = view.cursor(Space.KEYS)) {
-            var now = StoreState.of(view);
+            // Unless a commit has begun meanwhile, the view has the state that is in memory.
+            var now = before != null && before.equals(mvcc.settled()) ? before : StoreState.of(view);
             var counter = new KeyCounter(keys, counts, pageCounts);
             var reader = new RangeReader(view, keys, now.revision(), now.compactedRevision(), counter);
             T response = reading.run(mvcc.access(view, now, caller), reader, answer);

@@ -13,8 +13,7 @@ public interface Cursor extends AutoCloseable {
      * Moves to the first entry whose key is greater than or equal to {@code key}. Until the next seek, the cursor does not look at
      * {@code end} or beyond. That matters because a store may have to step over each deleted entry on the way to the next live one.
      *
-     * @param end exclusive; null only if the caller wants the rest of the space, or knows that the entry it seeks exists. A seek
-     *     is cheaper if its end is that of the previous one
+     * @param end exclusive; null only if the caller wants the rest of the space, or knows that the entry it seeks exists
      */
     boolean seek(byte[] key, byte @Nullable [] end);
 
@@ -49,6 +48,12 @@ public interface Cursor extends AutoCloseable {
 
     /** The value of the current entry. */
     byte[] value();
+
+    /** The first bytes of {@link #value()}, without the cost of copying the others. */
+    default byte[] value(int maxBytes) {
+        byte[] value = value();
+        return Arrays.copyOf(value, Math.min(value.length, maxBytes));
+    }
 
     /** Releases the resources of the cursor. */
     @Override

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -418,6 +421,47 @@ public abstract class OrderedStoreContract {
         }
         store.install(5, ACCEPT);
         assertThat(contents(store)).containsExactly("a=5");
+    }
+
+    @Test
+    void eachSeekOfACursorHasItsOwnEnd() {
+        var random = new SplittableRandom(1);
+        Supplier<String> anyKey = () -> random.nextInt(1_000) + "x".repeat(random.nextInt(20) == 0 ? 300 : 0);
+        var keys = new TreeSet<String>();
+        for (int i = 1; i < 400; i++) {
+            String key = anyKey.get();
+            keys.add(key);
+            write(key, "v".repeat(200));
+            if (i % 100 == 0) {
+                store.flush();
+            }
+        }
+        try (var transaction = store.begin();
+                var cursor = transaction.cursor(Space.KEYS)) {
+            for (int i = 0; i < 500; i++) {
+                String added = anyKey.get();
+                keys.add(added);
+                transaction.put(Space.KEYS, bytes(added), bytes("v"));
+                String from = anyKey.get();
+                String end = anyKey.get();
+                var seen = new ArrayList<String>();
+                for (boolean found = cursor.seek(bytes(from), bytes(end)); found; found = cursor.next()) {
+                    seen.add(new String(cursor.key(), StandardCharsets.UTF_8));
+                }
+                assertThat(seen).isEqualTo(from.compareTo(end) < 0 ? List.copyOf(keys.subSet(from, end)) : List.of());
+            }
+        }
+    }
+
+    @Test
+    void cursorReadsTheBeginningOfAValue() {
+        write("a", "123");
+        try (var view = store.view();
+                var cursor = view.cursor(Space.KEYS)) {
+            cursor.seekToFirst();
+            assertThat(cursor.value(2)).isEqualTo(bytes("12"));
+            assertThat(cursor.value(4)).isEqualTo(bytes("123"));
+        }
     }
 
     @Test
