@@ -1,5 +1,7 @@
 package io.raftkv.server.mvcc;
 
+import java.util.zip.CRC32C;
+
 /**
  * The CRC-32C of a text whose parts were hashed separately. A CRC is the remainder of a polynomial over GF(2), so a part
  * that is followed by {@code n} more bytes counts multiplied by {@code x^(8n)}.
@@ -16,14 +18,27 @@ final class Crc32cParts {
 
     private int crc;
 
+    /** What has been appended as bytes since the last checksum, and is not yet in {@link #crc}. */
+    private final CRC32C tail = new CRC32C();
+
+    private long tailBytes;
+
     /** Appends a part. */
+    void add(byte[] part) {
+        tail.update(part);
+        tailBytes += part.length;
+    }
+
+    /** Appends a part of which only the checksum is known. */
     void add(int crcOfPart, long bytes) {
-        crc = multiply(powerOfBytes(bytes), crc) ^ crcOfPart;
+        crc = multiply(powerOfBytes(bytes), value()) ^ crcOfPart;
+        tail.reset();
+        tailBytes = 0;
     }
 
     /** The checksum of all parts. */
     int value() {
-        return crc;
+        return multiply(powerOfBytes(tailBytes), crc) ^ (int) tail.getValue();
     }
 
     /** {@code x^(8 * bytes)}. */

@@ -75,14 +75,40 @@ public final class EventRecord {
         /** The version that this event has written. */
         public StoredVersion read(Revision written) {
             if (++reads % READS_PER_CURSOR == 0) {
-                events.close();
-                events = view.scan(Space.REVISIONS);
-                isOnEntry = false;
+                renewCursor();
             }
             byte[] key = written.encode();
             isOnEntry = (isOnEntry && events.next() && Arrays.equals(events.key(), key))
                     || (events.seek(key, null) && Arrays.equals(events.key(), key));
             return required(isOnEntry ? events.value() : null, written);
+        }
+
+        /** The version of the next event that has a separate value, at first of the oldest one. Null ends the pass. */
+        @Nullable
+        StoredVersion next() {
+            while (advance()) {
+                var version = version(events.value());
+                if (version != null) {
+                    return version;
+                }
+            }
+            return null;
+        }
+
+        private boolean advance() {
+            isOnEntry = reads == 0 ? events.seekToFirst() : events.next();
+            if (++reads % READS_PER_CURSOR == 0 && isOnEntry) {
+                byte[] key = events.key();
+                renewCursor();
+                isOnEntry = events.seek(key, null);
+            }
+            return isOnEntry;
+        }
+
+        private void renewCursor() {
+            events.close();
+            events = view.scan(Space.REVISIONS);
+            isOnEntry = false;
         }
 
         @Override

@@ -1,9 +1,11 @@
 package io.raftkv.server.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.StoreLimits;
+import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,7 @@ class ValueMigrationTest {
     @Test
     void afterACrashAtAnyStepTheDataIsTheSameAndTheMigrationGoesOn() throws KvException {
         var hash = test.store.hash(0);
+        var earlierHash = test.store.hash(2 * KEYS);
         var all = test.range(Requests.everything());
         var random = new SplittableRandom(1);
         for (int step = 0; step < 1_000; step++) {
@@ -41,6 +44,7 @@ class ValueMigrationTest {
                 test.store = new MvccStore(test.memory, SMALL);
             }
             assertThat(test.store.hash(0)).isEqualTo(hash);
+            assertThat(test.store.hash(2 * KEYS)).isEqualTo(earlierHash);
             assertThat(test.range(Requests.everything())).isEqualTo(all);
         }
         assertThat(separateValues()).isEqualTo(test.entries(Space.KEYS) - 1);
@@ -69,6 +73,17 @@ class ValueMigrationTest {
 
         assertThat(test.entries(Space.KEYS)).isEqualTo(2);
         assertThat(test.entries(Space.REVISIONS)).isEqualTo(2);
+    }
+
+    @Test
+    void aHashFailsIfASeparateValueIsMissing() {
+        test.finishCompaction();
+        try (var transaction = test.memory.begin()) {
+            transaction.delete(Space.REVISIONS, Revision.firstOf(3 * KEYS).encode());
+            transaction.commit();
+        }
+
+        assertThatThrownBy(() -> test.store.hash(0)).isInstanceOf(DamagedStoreException.class);
     }
 
     @Test
