@@ -1,5 +1,6 @@
 package io.raftkv.server.kv;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
@@ -7,11 +8,13 @@ import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.mvcc.KeyWeight;
+import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.ProcessLimits;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
@@ -26,9 +29,43 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
     /** Deleting a key of 40 bytes takes about a quarter of this. */
     private static final int MEMORY_PER_DELETED_KEY = 2 << 10;
 
+    /** A put with {@code ignore_value} writes the old value again. So much of it needs the memory of one deleted key. */
+    private static final int COPIED_BYTES_PER_KEY = 128;
+
     /** With the limit for the memory of this machine or container. */
     public static LargeRequests on(Executor scans) {
         return new LargeRequests(scans, ProcessLimits.memoryBytes() / MEMORY_PER_DELETED_KEY);
+    }
+
+    /** Whether a write is known to be within the limits without {@link #refusal}. Does not block. */
+    boolean allowsUnread(InternalRequest request, MvccStore store) {
+        return putsWithFullLease(request, store).isEmpty()
+                && (request.hasPut()
+                        || (rangeDeletions(request, store).isEmpty()
+                                && copiedKeys(request).isEmpty()));
+    }
+
+    /** Why a write would need too much memory, by what this member has applied. Reads the store. */
+    Optional<KvError> refusal(InternalRequest request, MvccStore store) throws KvException {
+        if (!areAttached(putsWithFullLease(request, store), store)) {
+            return Optional.of(KvError.LEASE_TOO_LARGE);
+        }
+        if (store.keys().valueBytes(copiedKeys(request)) / COPIED_BYTES_PER_KEY > maxDeletedKeys) {
+            return Optional.of(KvError.COPY_TOO_LARGE);
+        }
+        return allows(rangeDeletions(request, store), store)
+                ? Optional.empty()
+                : Optional.of(KvError.DELETION_TOO_LARGE);
+    }
+
+    /** The keys whose values a Txn may write again, if there are several. A single value is no larger than a request. */
+    private static List<ByteString> copiedKeys(InternalRequest request) {
+        var keys = operations(request.getTxn())
+                .map(RequestOp::getRequestPut)
+                .filter(PutRequest::getIgnoreValue)
+                .map(PutRequest::getKey)
+                .toList();
+        return keys.size() > 1 ? keys : List.of();
     }
 
     /** The operations of both branches and of nested Txns. */
@@ -38,8 +75,11 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
                         operation.hasRequestTxn() ? operations(operation.getRequestTxn()) : Stream.of(operation));
     }
 
-    /** The deletions of more than one key that a request may execute. */
-    static List<DeleteRangeRequest> rangeDeletions(InternalRequest request) {
+    /** The deletions of more than one key that a request may execute, unless the store is too small for them to matter. */
+    private List<DeleteRangeRequest> rangeDeletions(InternalRequest request, MvccStore store) {
+        if (allowsAny(store)) {
+            return List.of();
+        }
         return Stream.concat(
                         Stream.of(request.getDeleteRange()),
                         operations(request.getTxn()).map(RequestOp::getRequestDeleteRange))
@@ -49,14 +89,14 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
     }
 
     /** Whether even a deletion of all keys is known to be within the limit. Does not block. */
-    boolean allowsAny(MvccStore store) {
+    private boolean allowsAny(MvccStore store) {
         return maxDeletedKeys == Long.MAX_VALUE
                 || store.keyCount()
                         <= maxDeletedKeys / KeyWeight.of(store.keys().maxKeyBytes());
     }
 
     /** The puts of a request, in either branch, whose lease has reached the limit. The end of a lease cannot be refused. Does not block. */
-    List<PutRequest> putsWithFullLease(InternalRequest request, MvccStore store) {
+    private List<PutRequest> putsWithFullLease(InternalRequest request, MvccStore store) {
         if (request.hasTxn() && !allowsAny(store)) {
             return operations(request.getTxn())
                     .map(RequestOp::getRequestPut)
@@ -67,7 +107,7 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
     }
 
     /** Whether the key of each put already has the lease of that put. */
-    static boolean areAttached(List<PutRequest> puts, MvccStore store) throws KvException {
+    private static boolean areAttached(List<PutRequest> puts, MvccStore store) throws KvException {
         for (PutRequest put : puts) {
             var found =
                     store.range(RangeRequest.newBuilder().setKey(put.getKey()).build());
@@ -83,7 +123,7 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
     }
 
     /** Whether these deletions are within the limit, by what this member has applied. */
-    boolean allows(List<DeleteRangeRequest> deletions, MvccStore store) throws KvException {
+    private boolean allows(List<DeleteRangeRequest> deletions, MvccStore store) throws KvException {
         long keys = 0;
         for (var deletion : deletions) {
             var count = RangeRequest.newBuilder()

@@ -410,26 +410,12 @@ public final class ReplicatedStore {
 
     private <T extends Message> CompletableFuture<T> write(
             InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        List<PutRequest> puts = large.putsWithFullLease(request, store);
-        if (puts.isEmpty()) {
-            return writeIfDeletionsFit(request, responseType, limit);
-        }
-        return readOn(large.scans(), () -> LargeRequests.areAttached(puts, store))
-                .thenCompose(addsNoKey -> addsNoKey
-                        ? writeIfDeletionsFit(request, responseType, limit)
-                        : refuse(request, KvError.LEASE_TOO_LARGE));
-    }
-
-    private <T extends Message> CompletableFuture<T> writeIfDeletionsFit(
-            InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        List<DeleteRangeRequest> deletions =
-                request.hasPut() || large.allowsAny(store) ? List.of() : LargeRequests.rangeDeletions(request);
-        if (deletions.isEmpty()) {
+        if (large.allowsUnread(request, store)) {
             return writeNow(request, responseType, limit);
         }
-        return readOn(large.scans(), () -> large.allows(deletions, store))
-                .thenCompose(fits ->
-                        fits ? writeNow(request, responseType, limit) : refuse(request, KvError.DELETION_TOO_LARGE));
+        return readOn(large.scans(), () -> large.refusal(request, store))
+                .thenCompose(refusal ->
+                        refusal.isEmpty() ? writeNow(request, responseType, limit) : refuse(request, refusal.get()));
     }
 
     /** Only a caller who may write the keys learns that they are many. */

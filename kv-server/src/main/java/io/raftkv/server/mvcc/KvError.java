@@ -22,6 +22,10 @@ public enum KvError {
     LEASE_TOO_LARGE(
             "INVALID_ARGUMENT",
             "etcdserver: the lease has as many keys as a member can delete at once; use another lease"),
+    COPY_TOO_LARGE(
+            "INVALID_ARGUMENT",
+            "etcdserver: the puts with ignore_value would copy too much at once; use smaller transactions, with at most 64 MiB"
+                    + " of values for each GiB of a member's memory"),
     ANSWER_TOO_LARGE(
             "RESOURCE_EXHAUSTED",
             "etcdserver: the response is too large, or too many large responses are being sent; read less at a time,"

@@ -16,6 +16,7 @@ import io.raftkv.server.mvcc.TestStore;
 import io.raftkv.server.proto.InternalRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LargeRequestsTest {
@@ -77,6 +78,23 @@ class LargeRequestsTest {
         member.await(store.deleteRange(delete("a").build()));
         member.await(store.put(more.build()));
         assertThat(member.store().leases().weightOfKeys(7)).isEqualTo(3);
+    }
+
+    @Test
+    void smallTxnCannotCopyMoreValuesThanFitIntoMemory() {
+        var store = with(new LargeRequests(Runnable::run, 20));
+        for (String key : List.of("a", "b", "c")) {
+            member.await(store.put(Requests.put(key, "v".repeat(10 * 128)).build()));
+        }
+        var copies = Stream.of("a", "b", "c")
+                .map(key -> op(Requests.put(key, "").setIgnoreValue(true)))
+                .toList();
+
+        var all = txn(copies.get(0), op(txn(copies.get(1), copies.get(2))));
+        assertThat(member.refusal(store.txn(all.build()))).isEqualTo(KvError.COPY_TOO_LARGE);
+        assertThat(member.await(store.txn(txn(copies.get(0), copies.get(1)).build()))
+                        .getResponsesCount())
+                .isEqualTo(2);
     }
 
     @Test
