@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftkv.benchmarks.compare.kv.KeyspacesCommand;
 import io.raftkv.benchmarks.compare.kv.KvCommand;
+import io.raftkv.benchmarks.compare.large.ChurnCommand;
 import io.raftkv.benchmarks.compare.large.LargeCommand;
 import io.raftkv.benchmarks.compare.large.LongRunCommand;
 import io.raftkv.benchmarks.compare.pace.PaceCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Spec;
             KvCommand.class,
             LargeCommand.class,
             LongRunCommand.class,
+            ChurnCommand.class,
             WatchCommand.class,
             KeyspacesCommand.class
         },
@@ -48,7 +50,7 @@ public final class CompareMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 requireNonNull(spec).commandLine(),
-                "specify what to compare: pace, path, raft, kv, large, watch or keyspaces");
+                "specify what to compare: pace, path, raft, kv, large, churn, watch or keyspaces");
     }
 
     static CommandLine commandLine() {

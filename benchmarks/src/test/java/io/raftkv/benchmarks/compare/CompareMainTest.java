@@ -34,7 +34,8 @@ class CompareMainTest {
 
     @Test
     void whatToCompareMustBeSaid() {
-        assertThat(errorsOf()).contains("specify what to compare: pace, path, raft, kv, large, watch or keyspaces");
+        assertThat(errorsOf())
+                .contains("specify what to compare: pace, path, raft, kv, large, churn, watch or keyspaces");
     }
 
     @ParameterizedTest

@@ -57,7 +57,8 @@ final class LongRun implements AutoCloseable {
     /** Goes on after a failed check, because the run is long, and returns whether all have passed. */
     boolean passes(Duration duration, int rate) throws IOException, InterruptedException {
         RangeResponse beforeBackup;
-        var samples = new ResourceSamples(servers, out);
+        var members = IntStream.range(0, SIZE).mapToObj(i -> new ResourceSamples.Server("n" + i, servers, i));
+        var samples = new ResourceSamples(members.toList(), out, "long-run");
         try (samples) {
             PodClient.awaitRevision(endpoint(0), pods, 1);
             time("loading " + pods.count() + " keys", () -> at(0, PodClient::load));

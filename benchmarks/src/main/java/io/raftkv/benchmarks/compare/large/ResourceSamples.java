@@ -25,26 +25,34 @@ final class ResourceSamples implements AutoCloseable {
         static final Use DOWN = new Use(Double.NaN, Double.NaN, Double.NaN);
     }
 
-    private final ComparedServers servers;
+    /** A server of a cluster, and the name of its line. */
+    record Server(String name, ComparedServers cluster, int number) {}
+
+    private final List<Server> servers;
     private final Path directory;
+    private final String run;
     private final List<List<Use>> samples = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-    ResourceSamples(ComparedServers servers, Path directory) {
+    /** @param run the beginning of the files' names */
+    ResourceSamples(List<Server> servers, Path directory, String run) {
         this.servers = servers;
         this.directory = directory;
+        this.run = run;
         var unused = timer.scheduleAtFixedRate(this::sample, 0, SECONDS, TimeUnit.SECONDS);
     }
 
     private IntStream eachServer() {
-        return IntStream.range(0, servers.endpoints().size());
+        return IntStream.range(0, servers.size());
     }
 
     private void sample() {
-        samples.add(eachServer().mapToObj(this::useOf).toList());
+        samples.add(servers.stream()
+                .map(server -> useOf(server.cluster(), server.number()))
+                .toList());
     }
 
-    private Use useOf(int server) {
+    private static Use useOf(ComparedServers servers, int server) {
         var process = servers.process(server);
         try {
             return process == null
@@ -67,15 +75,15 @@ final class ResourceSamples implements AutoCloseable {
                 Use use = samples.get(i).get(server);
                 csv.append(String.format(
                         Locale.ROOT,
-                        "%d,n%d,%.0f,%.0f,%.0f%n",
+                        "%d,%s,%.0f,%.0f,%.0f%n",
                         i * SECONDS,
-                        server,
+                        servers.get(server).name(),
                         use.memoryMib(),
                         use.files(),
                         use.diskMib()));
             }
         }
-        Files.writeString(directory.resolve("long-run.csv"), csv);
+        Files.writeString(directory.resolve(run + ".csv"), csv);
         plot("memory without the page cache, in MiB", "memory", Use::memoryMib);
         plot("open files and sockets", "files", Use::files);
         plot("data directory, in MiB", "disk", Use::diskMib);
@@ -88,12 +96,12 @@ final class ResourceSamples implements AutoCloseable {
                 .toList();
         var lines = eachServer()
                 .mapToObj(server -> new Plot.Line(
-                        "n" + server,
+                        servers.get(server).name(),
                         samples.stream()
                                 .map(all -> measure.applyAsDouble(all.get(server)))
                                 .toList()))
                 .toList();
-        var plot = new Plot(title, "long-run-" + name + ".svg", "minutes", ticks, lines, Plot.Scale.LINEAR);
+        var plot = new Plot(title, run + "-" + name + ".svg", "minutes", ticks, lines, Plot.Scale.LINEAR);
         Files.writeString(directory.resolve(plot.fileName()), plot.svg());
     }
 }
