@@ -19,7 +19,7 @@ updates:
     schedule:
       interval: monthly
   - package-ecosystem: gomod
-    directory: /jepsen-lite/examples/systems/hashicorp-raft
+    directories: [/benchmarks/go, /jepsen-lite/examples/systems/hashicorp-raft]
     schedule:
       interval: monthly
   - package-ecosystem: npm

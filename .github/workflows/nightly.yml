@@ -527,6 +527,21 @@ jobs:
           name: released-etcd-reports
           path: target/etcd/reports
 
+  differential:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: ./.github/actions/tools
+      # The same generated requests to etcd and to us, others each night; and no cost that grows with the history.
+      - run: .ci/differential ${{ github.run_number }}{0..4}
+      - run: PATH="$PWD/target/differential:$PATH" benchmarks/bin/shapes
+
   diagnose:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
