@@ -30,7 +30,16 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
     private static final int MEMORY_PER_DELETED_KEY = 2 << 10;
 
     /** A put with {@code ignore_value} writes the old value again. So much of it needs the memory of one deleted key. */
-    private static final int COPIED_BYTES_PER_KEY = 128;
+    private static final int COPIED_BYTES_PER_KEY = 64;
+
+    /** Longer keys take a noticeable share of their size in memory for as long as they are stored. */
+    private static final int HUGE_KEY_BYTES = 16 << 10;
+
+    /** That share may be a 64th of the memory, because a merge holds it many times, and deleting the keys adds to it. */
+    private static final int RESIDENT_BYTES_PER_KEY = MEMORY_PER_DELETED_KEY / 64;
+
+    /** Measuring the share copies it to the heap. */
+    private static final long MAX_RESIDENT_BYTES = 64L << 20;
 
     /** With the limit for the memory of this machine or container. */
     public static LargeRequests on(Executor scans) {
@@ -40,6 +49,7 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
     /** Whether a write is known to be within the limits without {@link #refusal}. Does not block. */
     boolean allowsUnread(InternalRequest request, MvccStore store) {
         return putsWithFullLease(request, store).isEmpty()
+                && !putsHugeKey(request)
                 && (request.hasPut()
                         || (rangeDeletions(request, store).isEmpty()
                                 && copiedKeys(request).isEmpty()));
@@ -50,12 +60,24 @@ public record LargeRequests(Executor scans, long maxDeletedKeys) {
         if (!areAttached(putsWithFullLease(request, store), store)) {
             return Optional.of(KvError.LEASE_TOO_LARGE);
         }
+        long resident = putsHugeKey(request) ? store.keys().residentKeyBytes() : 0;
+        if (resident > MAX_RESIDENT_BYTES || resident / RESIDENT_BYTES_PER_KEY > maxDeletedKeys) {
+            return Optional.of(KvError.TOO_MANY_HUGE_KEYS);
+        }
         if (store.keys().valueBytes(copiedKeys(request)) / COPIED_BYTES_PER_KEY > maxDeletedKeys) {
             return Optional.of(KvError.COPY_TOO_LARGE);
         }
         return allows(rangeDeletions(request, store), store)
                 ? Optional.empty()
                 : Optional.of(KvError.DELETION_TOO_LARGE);
+    }
+
+    private static boolean putsHugeKey(InternalRequest request) {
+        return request.hasTxn()
+                ? operations(request.getTxn())
+                        .anyMatch(
+                                operation -> operation.getRequestPut().getKey().size() > HUGE_KEY_BYTES)
+                : request.getPut().getKey().size() > HUGE_KEY_BYTES;
     }
 
     /** The keys whose values a Txn may write again, if there are several. A single value is no larger than a request. */

@@ -24,8 +24,11 @@ public enum KvError {
             "etcdserver: the lease has as many keys as a member can delete at once; use another lease"),
     COPY_TOO_LARGE(
             "INVALID_ARGUMENT",
-            "etcdserver: the puts with ignore_value would copy too much at once; use smaller transactions, with at most 64 MiB"
+            "etcdserver: the puts with ignore_value would copy too much at once; use smaller transactions, with at most 32 MiB"
                     + " of values for each GiB of a member's memory"),
+    TOO_MANY_HUGE_KEYS(
+            "INVALID_ARGUMENT",
+            "etcdserver: the member has no memory for more keys above 16 KiB; use shorter keys, or delete some, compact and defragment"),
     ANSWER_TOO_LARGE(
             "RESOURCE_EXHAUSTED",
             "etcdserver: the response is too large, or too many large responses are being sent; read less at a time,"

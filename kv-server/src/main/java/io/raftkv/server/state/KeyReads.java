@@ -149,6 +149,11 @@ public final class KeyReads {
         });
     }
 
+    /** See {@link OrderedStore#residentKeyBytes}. */
+    public long residentKeyBytes() {
+        return store.residentKeyBytes();
+    }
+
     /** The total size of the current values of these keys. */
     public long valueBytes(List<ByteString> userKeys) throws KvException {
         return read(Caller.MEMBER, ResponseLimit.UNLIMITED, (access, reader, answer) -> {

@@ -146,6 +146,11 @@ public interface OrderedStore extends AutoCloseable {
      */
     default void dropTombstones() {}
 
+    /** The size of the stored keys that must stay in memory. It matters only if keys are very long. May block. */
+    default long residentKeyBytes() {
+        return 0;
+    }
+
     /** Whether the disk can take so many bytes, besides what the log needs. */
     default boolean hasSpaceFor(long bytes) {
         return true;

@@ -75,7 +75,7 @@ class StoredLeasesTest {
             batch.put(Requests.put("moved", "").setLease(2).build());
             batch.revoke(LeaseRevokeRequest.newBuilder().setID(1).build());
             grant(batch, 1);
-            batch.put(Requests.put("k".repeat(300), "").setLease(1).build());
+            batch.put(Requests.put("k".repeat(3 * 64), "").setLease(1).build());
             batch.commit(2);
         }
 

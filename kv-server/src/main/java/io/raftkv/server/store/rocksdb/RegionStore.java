@@ -97,6 +97,11 @@ abstract class RegionStore implements OrderedStore {
     }
 
     @Override
+    public long residentKeyBytes() {
+        return live.call(region -> region.database().boundaryKeyBytes());
+    }
+
+    @Override
     public boolean hasSpaceFor(long bytes) {
         return live.call(
                 region -> SpaceLimit.freeBytes(region.database().directory()) - bytes >= SpaceLimit.SCARCE_BYTES);

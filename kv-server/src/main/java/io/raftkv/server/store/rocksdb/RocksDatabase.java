@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +50,9 @@ final class RocksDatabase {
 
     /** The number of users, including the owner until it has released the database. */
     private final UseCount users = new UseCount();
+
+    private final AtomicLong longKeyBytes = new AtomicLong();
+    private final AtomicReference<BoundaryKeys> boundaryKeys = new AtomicReference<>(new BoundaryKeys(0, 0));
 
     private Runnable afterwards = () -> {};
     private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
@@ -179,6 +184,30 @@ final class RocksDatabase {
             return db.get(family(space), options, key);
         } catch (RocksDBException e) {
             throw failed("read", e);
+        }
+    }
+
+    /** The size of the first and the last keys of all files, which RocksDB keeps in memory. Copies them if the files have changed. */
+    long boundaryKeyBytes() {
+        long fileBytes = fileBytes();
+        synchronized (boundaryKeys) {
+            if (boundaryKeys.get().fileBytes() != fileBytes) {
+                long bytes = db.getLiveFilesMetaData().stream()
+                        .mapToLong(file -> (long) file.smallestKey().length + file.largestKey().length)
+                        .sum();
+                boundaryKeys.set(new BoundaryKeys(fileBytes, bytes));
+            }
+            return boundaryKeys.get().bytes();
+        }
+    }
+
+    private record BoundaryKeys(long fileBytes, long bytes) {}
+
+    /** Flushes early, and so may block: see {@link RocksTuning#LONG_KEY_BYTES_PER_FLUSH}. */
+    void wroteLongKeys(long bytes) {
+        if (longKeyBytes.addAndGet(bytes) >= RocksTuning.LONG_KEY_BYTES_PER_FLUSH && hasSpaceToFlush()) {
+            longKeyBytes.set(0);
+            flush();
         }
     }
 

@@ -28,6 +28,7 @@ final class RocksTransaction implements StoreTransaction {
     private @Nullable WriteBatchWithIndex searchable;
 
     private long bytes;
+    private long longKeyBytes;
 
     /** Takes over the caller's reference to the region, and releases it in {@link #close}. */
     RocksTransaction(Region region) {
@@ -71,8 +72,13 @@ final class RocksTransaction implements StoreTransaction {
 
     @Override
     public void put(Space space, byte[] key, byte[] value) {
-        bytes += BYTES_PER_WRITE + key.length + value.length;
+        count(key, value.length);
         putStored(space, region.stored(key), value);
+    }
+
+    private void count(byte[] key, int valueBytes) {
+        bytes += BYTES_PER_WRITE + key.length + valueBytes;
+        longKeyBytes += key.length > RocksTuning.LONG_KEY_BYTES ? key.length : 0;
     }
 
     private void putStored(Space space, byte[] key, byte[] value) {
@@ -89,7 +95,7 @@ final class RocksTransaction implements StoreTransaction {
 
     @Override
     public void delete(Space space, byte[] key) {
-        bytes += BYTES_PER_WRITE + key.length;
+        count(key, 0);
         deleteStored(space, region.stored(key));
     }
 
@@ -117,6 +123,9 @@ final class RocksTransaction implements StoreTransaction {
             }
             write();
             backlog.afterWrite();
+        }
+        if (longKeyBytes > 0) {
+            database.wroteLongKeys(longKeyBytes);
         }
     }
 

@@ -27,7 +27,8 @@ import org.rocksdb.WriteBufferManager;
  *
  * <p>Indexes and filters are divided into small partitions. Complete ones have several hundred KiB per file. They would
  * not fit into the part of a cache shard that the write buffers leave free, and almost every seek would read them from
- * disk again.
+ * disk again. None is pinned in the cache: with keys that are longer than a block, even the top level of an index is as large as
+ * the keys before compression.
  *
  * <p>Merging eight new files at a time instead of four makes reads search more files, and puts no faster. Larger write
  * buffers, universal compaction and no compression gain nothing either.
@@ -56,8 +57,8 @@ final class RocksTuning implements AutoCloseable {
     /** RocksDB's default, 1 MiB for each column family, would make a small store appear much larger than it is. */
     private static final long WRITE_BUFFER_STEP_BYTES = 64L << 10;
 
-    /** Smaller than RocksDB's 64 MiB, so that a merge needs less free space. */
-    private static final long SHARED_FILE_BYTES = 16L << 20;
+    /** Smaller than RocksDB's 64 MiB, so that a merge needs less free space, and less memory for an index of long keys. */
+    private static final long SMALL_FILE_BYTES = 16L << 20;
 
     /**
      * The format of RocksDB 10.10, which earlier releases use. During a rolling upgrade, they receive our tables in snapshots, so the
@@ -77,6 +78,13 @@ final class RocksTuning implements AutoCloseable {
     private static final int SKIPPED_RECORDS_PER_FLUSH = 4_096;
 
     static final int BLOCK_BYTES = 4 << 10;
+
+    /** A longer key may have a block to itself, and is then repeated on both levels of the index. */
+    static final int LONG_KEY_BYTES = BLOCK_BYTES / 2;
+
+    /** Writing a file needs about ten times the memory of its long keys, and each reader of the file holds them once more. */
+    static final long LONG_KEY_BYTES_PER_FLUSH = 4L << 20;
+
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
     private static final long SYNC_EVERY_BYTES = 1L << 20;
@@ -101,7 +109,7 @@ final class RocksTuning implements AutoCloseable {
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
             .setMaxManifestFileSize(16L << 20);
-    private final ColumnFamilyOptions familyOptions = flushingTombstones()
+    private final ColumnFamilyOptions familyOptions = withNamedSettings()
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setArenaBlockSize(WRITE_BUFFER_STEP_BYTES)
             .setMaxWriteBufferNumber(2)
@@ -116,8 +124,7 @@ final class RocksTuning implements AutoCloseable {
                     .setPartitionFilters(true)
                     .setCacheIndexAndFilterBlocks(true)
                     .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                    .setPinTopLevelIndexAndFilter(true)
-                    .setPinL0FilterAndIndexBlocksInCache(true));
+                    .setPinTopLevelIndexAndFilter(false));
 
     private final List<ColumnFamilyOptions> ofSpaces = new ArrayList<>();
 
@@ -132,7 +139,7 @@ final class RocksTuning implements AutoCloseable {
     static RocksTuning shared() {
         var tuning = new RocksTuning();
         tuning.dbOptions.setAllowConcurrentMemtableWrite(false).setEnableWriteThreadAdaptiveYield(false);
-        tuning.familyOptions.setTargetFileSizeBase(SHARED_FILE_BYTES);
+        tuning.familyOptions.setTargetFileSizeBase(SMALL_FILE_BYTES);
         // A merged file has only one region, so the space of a store can be freed without extra disk space for its
         // neighbors.
         try (var byRegion = new SstPartitionerFixedPrefixFactory(Long.BYTES)) {
@@ -164,14 +171,15 @@ final class RocksTuning implements AutoCloseable {
                 var runs = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         TOMBSTONE_WINDOW, TOMBSTONE_RUN, 0)) {
             all.setTablePropertiesCollectorFactory(List.of(runs));
-            return new ColumnFamilyOptions(all);
+            return new ColumnFamilyOptions(all).setTargetFileSizeBase(SMALL_FILE_BYTES);
         }
     }
 
-    /** Java's API has this setting only by name. */
-    private static ColumnFamilyOptions flushingTombstones() {
+    /** Java's API has these settings only by name. */
+    private static ColumnFamilyOptions withNamedSettings() {
         var named = new Properties();
         named.setProperty("memtable_op_scan_flush_trigger", Integer.toString(SKIPPED_RECORDS_PER_FLUSH));
+        named.setProperty("target_file_size_is_upper_bound", "true"); // so that it includes the index
         return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(named);
     }
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDBException;
 
 /** The work of a read must not grow with the dead history. It is counted by RocksDB, as the entries that its iterators pass. */
 @Tag("slow")
@@ -102,6 +103,29 @@ class DeadHistoryTest {
         write(Shape.QUEUE, 0, LONG);
 
         assertThat(workOfReads()).isLessThan(LITTLE_WORK);
+    }
+
+    @Test
+    void indexesOfLongKeysAreBuiltInPartsAndDoNotStayInMemory() throws RocksDBException {
+        open(false);
+        for (int revision = 1; revision <= 300; revision++) {
+            try (var transaction = files.begin()) {
+                var key = ByteString.copyFromUtf8("x".repeat(300_000));
+                transaction.put(
+                        Space.KEYS, VersionKey.of(key, revision, 0, VersionKey.Kind.DELETE), StoredVersion.TOMBSTONE);
+                transaction.commit();
+            }
+        }
+        files.reclaim();
+
+        var database = files.live.peek().database();
+        assertThat(database.db()
+                        .getPropertiesOfAllTables(database.family(Space.KEYS))
+                        .values())
+                .isNotEmpty()
+                .allSatisfy(table -> assertThat(table.getRawKeySize()).isLessThan(40 << 20));
+        assertThat(database.db().getLongProperty("rocksdb.block-cache-pinned-usage"))
+                .isLessThan(40 << 20);
     }
 
     @Test
