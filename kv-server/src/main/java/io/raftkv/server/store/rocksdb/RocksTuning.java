@@ -27,8 +27,7 @@ import org.rocksdb.WriteBufferManager;
  *
  * <p>Indexes and filters are divided into small partitions. Complete ones have several hundred KiB per file. They would
  * not fit into the part of a cache shard that the write buffers leave free, and almost every seek would read them from
- * disk again. None is pinned in the cache: with keys that are longer than a block, even the top level of an index is as large as
- * the keys before compression.
+ * disk again.
  *
  * <p>Merging eight new files at a time instead of four makes reads search more files, and puts no faster. Larger write
  * buffers, universal compaction and no compression gain nothing either.
@@ -65,6 +64,9 @@ final class RocksTuning implements AutoCloseable {
      * format must not follow RocksDB's default.
      */
     private static final int TABLE_FORMAT = 6;
+
+    /** In any format, RocksDB 11 marks an index of evenly spaced keys, such as revisions. RocksDB 10 takes that mark for damage. */
+    private static final double NO_UNIFORM_MARKS = -1;
 
     /**
      * A file is merged into the next level at once if it has so many tombstones among {@link #TOMBSTONE_WINDOW} consecutive entries.
@@ -115,16 +117,7 @@ final class RocksTuning implements AutoCloseable {
             .setMaxWriteBufferNumber(2)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setLevelCompactionDynamicLevelBytes(true)
-            .setTableFormatConfig(new BlockBasedTableConfig()
-                    .setFormatVersion(TABLE_FORMAT)
-                    .setBlockCache(cache)
-                    .setBlockSize(BLOCK_BYTES)
-                    .setFilterPolicy(bloomFilter)
-                    .setIndexType(IndexType.kTwoLevelIndexSearch)
-                    .setPartitionFilters(true)
-                    .setCacheIndexAndFilterBlocks(true)
-                    .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                    .setPinTopLevelIndexAndFilter(false));
+            .setTableFormatConfig(tables(/* pinsIndexes= */ false));
 
     private final List<ColumnFamilyOptions> ofSpaces = new ArrayList<>();
 
@@ -159,10 +152,28 @@ final class RocksTuning implements AutoCloseable {
 
     ColumnFamilyOptions familyOptions(Space space) {
         // No request reads the compacted events, and merging them early would rewrite the values between them.
-        var options = space == Space.REVISIONS ? new ColumnFamilyOptions(familyOptions) : mergingTombstones();
+        var options = space == Space.REVISIONS
+                ? new ColumnFamilyOptions(familyOptions).setTableFormatConfig(tables(/* pinsIndexes= */ true))
+                : mergingTombstones();
         ofSpaces.add(options);
         // Versions and events are looked up only if they exist, so their last level needs no filter.
         return options.setOptimizeFiltersForHits(space != Space.META);
+    }
+
+    /** Pinning saves lookups in the cache. But with keys longer than a block, even the top level of an index is as large as all keys. */
+    private BlockBasedTableConfig tables(boolean pinsIndexes) {
+        return new BlockBasedTableConfig()
+                .setFormatVersion(TABLE_FORMAT)
+                .setUniformCvThreshold(NO_UNIFORM_MARKS)
+                .setBlockCache(cache)
+                .setBlockSize(BLOCK_BYTES)
+                .setFilterPolicy(bloomFilter)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinTopLevelIndexAndFilter(pinsIndexes)
+                .setPinL0FilterAndIndexBlocksInCache(pinsIndexes);
     }
 
     /** Java's API has this setting only in {@link Options}. */
