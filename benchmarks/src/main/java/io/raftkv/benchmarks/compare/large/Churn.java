@@ -71,7 +71,6 @@ final class Churn implements AutoCloseable {
             micros.put(kind, new Recorder(3));
         }
         client.load();
-        revisionAtLastCompaction = client.revision();
         var everything = WatchCreateRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("/"))
                 .setRangeEnd(Pods.end("/"))
@@ -122,11 +121,13 @@ final class Churn implements AutoCloseable {
 
     /** Compacts to the revision at the previous call, as Kubernetes does. */
     void compact() {
-        time(
-                Kind.WRITE,
-                () -> kv.compact(CompactionRequest.newBuilder()
-                        .setRevision(revisionAtLastCompaction)
-                        .build()));
+        if (revisionAtLastCompaction > 0) {
+            time(
+                    Kind.WRITE,
+                    () -> kv.compact(CompactionRequest.newBuilder()
+                            .setRevision(revisionAtLastCompaction)
+                            .build()));
+        }
         revisionAtLastCompaction = client.revision();
     }
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
                 "Plots the disk, memory and latency of one server, and of etcd if that is on the PATH, while keys come and go"
                         + " as in Kubernetes.")
 public final class ChurnCommand implements Callable<Integer> {
-    /** Between two compactions. Each sample of latencies includes one. */
+    /** Between two compactions. Each sample of latencies but the first includes one. */
     private static final int PERIOD_MINUTES = 2;
 
     @Option(
