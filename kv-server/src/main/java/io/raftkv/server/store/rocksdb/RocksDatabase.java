@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,7 +51,8 @@ final class RocksDatabase {
     private final UseCount users = new UseCount();
 
     private final AtomicLong longKeyBytes = new AtomicLong();
-    private final AtomicReference<BoundaryKeys> boundaryKeys = new AtomicReference<>(new BoundaryKeys(0, 0));
+    private final Object measuring = new Object();
+    private BoundaryKeys boundaryKeys = new BoundaryKeys(0, 0);
 
     private Runnable afterwards = () -> {};
     private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
@@ -190,14 +190,14 @@ final class RocksDatabase {
     /** The size of the first and the last keys of all files, which RocksDB keeps in memory. Copies them if the files have changed. */
     long boundaryKeyBytes() {
         long fileBytes = fileBytes();
-        synchronized (boundaryKeys) {
-            if (boundaryKeys.get().fileBytes() != fileBytes) {
+        synchronized (measuring) {
+            if (boundaryKeys.fileBytes() != fileBytes) {
                 long bytes = db.getLiveFilesMetaData().stream()
                         .mapToLong(file -> (long) file.smallestKey().length + file.largestKey().length)
                         .sum();
-                boundaryKeys.set(new BoundaryKeys(fileBytes, bytes));
+                boundaryKeys = new BoundaryKeys(fileBytes, bytes);
             }
-            return boundaryKeys.get().bytes();
+            return boundaryKeys.bytes();
         }
     }
 
