@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -13,8 +14,11 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -114,6 +118,22 @@ public final class LoopbackServer implements AutoCloseable {
         } else {
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
+        }
+    }
+
+    /** Sends lines as server-sent events, until they are no longer wanted or the page is closed. */
+    public static void sendEvents(HttpExchange exchange, BlockingQueue<String> events, BooleanSupplier areWanted)
+            throws IOException, InterruptedException {
+        exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+        exchange.sendResponseHeaders(200, 0);
+        var out = new BufferedOutputStream(exchange.getResponseBody());
+        while (areWanted.getAsBoolean()) {
+            String event = events.poll(1, TimeUnit.SECONDS);
+            // Only a write notices that the page was closed.
+            out.write((event == null ? ":\n\n" : "data:" + event + "\n\n").getBytes(UTF_8));
+            if (events.isEmpty()) {
+                out.flush();
+            }
         }
     }
 

@@ -10,13 +10,11 @@ import com.google.gson.JsonParseException;
 import com.sun.net.httpserver.HttpExchange;
 import io.raftkv.common.LoopbackServer;
 import io.raftkv.server.config.StartRefusedException;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -107,17 +105,7 @@ public final class PageServer implements AutoCloseable {
         }
         var events = trace.subscribe();
         try {
-            exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
-            exchange.sendResponseHeaders(200, 0);
-            var out = new BufferedOutputStream(exchange.getResponseBody());
-            while (trace.isSubscribed(events)) {
-                String event = events.poll(1, TimeUnit.SECONDS);
-                // Only a write notices that the page was closed.
-                out.write((event == null ? ":\n\n" : "data:" + event + "\n\n").getBytes(UTF_8));
-                if (events.isEmpty()) {
-                    out.flush();
-                }
-            }
+            LoopbackServer.sendEvents(exchange, events, () -> trace.isSubscribed(events));
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } finally {
