@@ -29,6 +29,14 @@ record NodeMessage(String src, String dest, Body body, String line, boolean hasI
         try {
             json = PlainJson.read(line);
         } catch (IllegalArgumentException malformed) {
+            if (String.valueOf(malformed.getMessage()).contains("each field once")) {
+                throw new ProtocolViolation(
+                        node,
+                        "wrong line",
+                        "wrote an object with one key twice ("
+                                + ProtocolViolation.quote(String.valueOf(malformed.getMessage()))
+                                + "); JSON turns integer keys into strings, so 1 and \"1\" are the same key");
+            }
             String hint = line.contains("}{") || line.contains("} {")
                     ? "expected one message on each line; let only one thread print at a time"
                     : line.stripLeading().startsWith("{")
