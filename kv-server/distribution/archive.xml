@@ -307,14 +307,6 @@
         <include>raft-core/exercises/README.md</include>
         <include>raft-core/exercises/failure.png</include>
         <include>raft-core/exercises/raft/README.md</include>
-        <include>raft-core/exercises/raft/stage-1.md</include>
-        <include>raft-core/exercises/raft/stage-2.md</include>
-        <include>raft-core/exercises/raft/stage-3.md</include>
-        <include>raft-core/exercises/raft/stage-4.md</include>
-        <include>raft-core/exercises/raft/stage-5.md</include>
-        <include>raft-core/exercises/raft/stage-6.md</include>
-        <include>raft-core/exercises/raft/stage-7.md</include>
-        <include>raft-core/exercises/raft/stage-8.md</include>
         <include>raft-core/exercises/src</include>
         <include>raft-core/exercises/src/test</include>
         <include>raft-core/exercises/src/test/java</include>

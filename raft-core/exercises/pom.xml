@@ -123,6 +123,20 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>../docs/book</directory>
+                  <targetPath>io/raftkv/raft/exercise/book</targetPath>
+                  <includes>
+                    <include>?-*.md</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../../jepsen-lite/examples/java</directory>
+                  <targetPath>io/raftkv/raft/exercise/raft/solution</targetPath>
+                  <includes>
+                    <include>Raft.java</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>../../jepsen-lite/examples/go</directory>
                   <targetPath>io/raftkv/raft/exercise/raft</targetPath>
                   <includes>

@@ -88,7 +88,7 @@ raftkv_is_outdated() (
       raft-core) set -- "$@" "$raftkv_root/raft-core/explorer/src/main/web" ;; # its jar contains the explorer's page
       raft-core/exercises) # and theirs these tests, pages and node libraries
         set -- "$@" "$raftkv_root/raft-core/src/test/java/io/raftkv/raft/core" "$raftkv_root/$module/raft"
-        set -- "$@" "$raftkv_root"/jepsen-lite/examples/java/[JN]*.java "$raftkv_root/jepsen-lite/examples/go/node.go"
+        set -- "$@" "$raftkv_root"/jepsen-lite/examples/java/*.java "$raftkv_root/raft-core/docs/book" "$raftkv_root/jepsen-lite/examples/go/node.go"
         ;;
     esac
   done

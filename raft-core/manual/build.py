@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import sys
 import sysconfig
+import textwrap
 from pathlib import Path
 
 from markdown_it import MarkdownIt
@@ -22,6 +23,8 @@ WORK = Path("target/manual-build")
 SITE = Path("target/manual")
 LIBRARIES = ["raft-core", "kv-client", "jepsen-lite"]
 SOURCE_ROOTS = [".", "common", "testkit", "course", "checker", "model-checker"]
+BOOK = Path("raft-core/docs/book")
+LESSON = re.compile(r"!\[(.*)]\(lessons/([\w-]+)\.png\)\n\n```sh\nraft-core/bin/explorer \2\n```")
 MARKDOWN = MarkdownIt("commonmark").enable(["table", "strikethrough"])
 
 
@@ -58,8 +61,29 @@ def stage_link(page: Path, link: str) -> str:
     return f"{path}.html"
 
 
+def excerpt(file: Path, method: str) -> str:
+    """A Java method with its comment, as a block of code."""
+    comment = r"(?:^    (?:/\*\*| \*|@).*\n)*"
+    found = re.search(rf"(?m){comment}^    \w[^=(\n]* {method}\((?s:.*?)^    }}\n", file.read_text())
+    if not found:
+        sys.exit(f"manual: the book names the method {method}, which {file} does not have")
+    return f"\n\n```java\n{textwrap.dedent(found[0])}```"
+
+
+def with_lessons_and_code(chapter: str) -> str:
+    """Replaces the picture of each lesson by the lesson itself, and shows the methods that a solution links to."""
+
+    def with_excerpts(line: re.Match[str]) -> str:
+        links = re.findall(r"(\w+)`]\((.*?\.java)\)", line[0])
+        return line[0] + "".join(excerpt(BOOK / file, method) for method, file in links)
+
+    chapter = LESSON.sub(r'<iframe class="lesson" title="\1" src="../../../explorer.html#&amp;\2"></iframe>', chapter)
+    return re.sub(r"(?m)^In (one file|the core): .*", with_excerpts, chapter)
+
+
 def stage_page(page: Path) -> None:
-    text = page.read_text()
+    is_chapter = page.parent == BOOK
+    text = with_lessons_and_code(page.read_text()) if is_chapter else page.read_text()
     tree = SyntaxTreeNode(MARKDOWN.parse(text))
     for node in tree.walk(include_self=False):
         for name in {"href", "src"} & node.attrs.keys():
@@ -72,7 +96,8 @@ def stage_page(page: Path) -> None:
             blocks.append(f"{node.markup}{node.info.partition(' ')[0]}\n{node.content}{node.markup}")
         else:
             blocks.append(MARKDOWN.renderer.render(node.to_tokens(), MARKDOWN.options, {}))
-    write_page(page, "\n\n".join(blocks), home=page == Path("README.md"), diagrams="```mermaid" in text)
+    hidden = ["toc"] if is_chapter else []  # lessons need the width
+    write_page(page, "\n\n".join(blocks), home=page == Path("README.md"), diagrams="```mermaid" in text, hide=hidden)
 
 
 def stage_scripts() -> None:

@@ -23,11 +23,21 @@ markdown_extensions:
 nav:
   - Home: README.md
   - Learn:
-      - raft-core/docs/learning-path.md
-      - raft-core/docs/explorer.md
-      - Open the explorer: explorer.html
-      - jepsen-lite/docs/lessons.md
-      - Open the lessons: lessons.html
+      - raft-core/docs/book/README.md
+      - raft-core/docs/book/1-election.md
+      - raft-core/docs/book/2-partition.md
+      - raft-core/docs/book/3-replication.md
+      - raft-core/docs/book/4-repair.md
+      - raft-core/docs/book/5-figure-8.md
+      - raft-core/docs/book/6-restart.md
+      - raft-core/docs/book/7-store.md
+      - raft-core/docs/book/8-snapshot.md
+      - raft-core/docs/book/part-two.md
+      - Lessons:
+          - raft-core/docs/explorer.md
+          - Open the explorer: explorer.html
+          - jepsen-lite/docs/lessons.md
+          - Open the lessons: lessons.html
       - Read the code:
           - raft-core/docs/one-file.md
           - raft-core/src/main/java/io/raftkv/raft/core/README.md
@@ -35,18 +45,9 @@ nav:
           - raft-core/docs/debugging.md
           - raft-core/docs/recordings.md
       - Exercises:
+          - raft-core/exercises/raft/README.md
           - raft-core/exercises/README.md
           - raft-core/docs/teaching.md # task
-      - Write all of Raft:
-          - raft-core/exercises/raft/README.md
-          - raft-core/exercises/raft/stage-1.md
-          - raft-core/exercises/raft/stage-2.md
-          - raft-core/exercises/raft/stage-3.md
-          - raft-core/exercises/raft/stage-4.md
-          - raft-core/exercises/raft/stage-5.md
-          - raft-core/exercises/raft/stage-6.md
-          - raft-core/exercises/raft/stage-7.md
-          - raft-core/exercises/raft/stage-8.md
   - Run:
       - kv-server/README.md
       - kv-server/docs/local-cluster.md

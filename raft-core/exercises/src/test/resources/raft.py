@@ -3,8 +3,8 @@
 from node import Json, Node, run
 
 VARIATIONS = ""
-NO_OP, ONE_ENTRY, OPTIMISTIC, FORWARD, STICKY, LAZY, SLOW, READ_INDEX, PRE_VOTE = (
-    name in VARIATIONS for name in "no-op one-entry optimistic forward sticky lazy slow read-index pre-vote".split()
+NO_OP, ONE_ENTRY, OPTIMISTIC, FORWARD, STICKY, LAZY, SLOW, READ_INDEX, PRE_VOTE, LEASE = (
+    name in VARIATIONS for name in "no-op one-entry optimistic forward sticky lazy slow read-index pre-vote lease".split()
 )
 TIMEOUT, HEARTBEAT = (500, 100) if SLOW else (150, 50)
 
@@ -17,7 +17,7 @@ class Raft:
         self.voted_for = saved.get("votedFor")
         self.log = saved.get("log", [])
         self.restore(saved.get("snapshot", {"lastIncludedIndex": 0, "lastIncludedTerm": 0, "values": [], "sessions": {}}))
-        self.role, self.leader, self.heard, self.round = "follower", None, -TIMEOUT, 0
+        self.role, self.leader, self.heard, self.round = "follower", None, node.now if LEASE else -TIMEOUT, 0
         self.match: dict[str, int] = {}
         self.waiting: list[Json] = []
         self.handlers = {
@@ -59,7 +59,7 @@ class Raft:
         self.node.send(to, {"type": kind, "term": self.term, **fields})
 
     def receive(self, sender: str, m: Json) -> None:
-        if STICKY and m["type"] in ("RequestVote", "PreVote") and self.node.now < self.heard + TIMEOUT:
+        if (STICKY or LEASE) and m["type"] in ("RequestVote", "PreVote") and self.node.now < self.heard + TIMEOUT:
             return
         if m["term"] > self.term:
             self.term, self.voted_for = m["term"], None
@@ -136,7 +136,7 @@ class Raft:
             self.send(peer, "InstallSnapshot", leaderId=self.node.id, **self.snapshot)
             return
         entries = self.log[prev - self.base :][: 1 if ONE_ENTRY else None]
-        place = {"prevLogIndex": prev, "prevLogTerm": self.term_at(prev), "round": self.round}
+        place = {"prevLogIndex": prev, "prevLogTerm": self.term_at(prev), "round": self.node.now if LEASE else self.round}
         self.send(peer, "AppendEntries", leaderId=self.node.id, entries=entries, leaderCommit=self.applied, **place)
         self.next[peer] += len(entries) if OPTIMISTIC else 0
 
@@ -192,6 +192,8 @@ class Raft:
                 self.waiting.append(request)
                 self.send(self.leader, "Forward", request=request)
             return
+        if LEASE and request["type"] == "read" and self.has_lease():
+            return self.node.reply(request, self.execute(request))
         if READ_INDEX and request["type"] == "read" and self.term_at(self.applied) == self.term:
             self.round += 1
             self.reads.append((self.round, request))
@@ -200,6 +202,10 @@ class Raft:
             self.log.append({"term": self.term, "command": request})
             self.save()  # the request
         self.replicate()
+
+    def has_lease(self) -> bool:
+        promises = sum(self.node.now < sent + TIMEOUT for sent in self.rounds.values())
+        return self.term == self.term_at(self.applied) and self.is_majority(1 + promises)
 
     def commit(self, index: int) -> None:
         while self.applied < index:

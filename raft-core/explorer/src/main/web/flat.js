@@ -80,9 +80,9 @@ class FlatSteps {
         const isTimer = line.role.endsWith("CANDIDATE") ? "role" in after || "currentTerm" in after
             : Object.keys(after).length + writes.length === 0
                 && line.sent.every(sent => FlatSteps.ROUTINE.test(Fields.folded(sent.type)) && !sent.entries);
-        const {server, now, place, suspect, isBeforeFailure, event, ran} = line;
+        const {server, now, place, suspect, isBeforeFailure, event, ran, printed, clients} = line;
         return {
-            server, now, place, suspect, isBeforeFailure, event, ran, before, after,
+            server, now, place, suspect, isBeforeFailure, event, ran, printed, clients, before, after,
             isFlat: true,
             input: line.received ? {kind: "Input.MessageReceived", message: record(line.received)} : {kind: isTimer ? "Input.Tick" : "Other"},
             rules: [],

@@ -43,6 +43,8 @@ class Lesson {
     /** Shows the task, and whether the goal is reached. */
     show() {
         this.root.hidden = this.chosen === null;
+        byId("figure").hidden = !this.chosen?.panels;
+        fill(byId("figure"), this.chosen?.panels && figureOf(this.chosen.panels, this.play));
         if (this.chosen === null) {
             return;
         }
@@ -70,8 +72,8 @@ class Lesson {
                 this.isDone && this.doneAt < this.play.at && !this.chosen.isRecorded
                     && button("moment", "Show me the moment", () => this.play.goTo(this.doneAt)),
                 button("again", "From the beginning", () => this.open(this.chosen.id)),
-                this.isDone && next && button("next-lesson", `Next: ${next.title}`, () => this.open(next.id))),
-            this.isDone && !next && el("p", {}, "This was the last lesson about Raft. Go on with ",
+                this.isDone && next && !isEmbedded && button("next-lesson", `Next: ${next.title}`, () => this.open(next.id))),
+            this.isDone && !next && !isEmbedded && el("p", {}, "This was the last lesson about Raft. Go on with ",
                 theoryLink("Distributed data, step by step"), "."));
     }
 

@@ -41,6 +41,47 @@ const LESSONS = [
         solution: "t2.d1.d4",
     },
     {
+        id: "split-vote",
+        title: "Split the votes",
+        source: "P 5.2",
+        start: "4p",
+        task: "Let two of four servers become candidates in the same term, and let every server vote, so that neither candidate wins.",
+        question: {
+            ask: "What does Raft do about a split vote?",
+            options: ["The server with the lower id wins", "The candidates negotiate", "Nothing: the next timer decides"],
+            right: 2,
+            because: "Each candidate draws a new random timeout. The first to run out begins the next term, in which all can vote again.",
+        },
+        isDone: view => {
+            const candidates = view.servers.filter(server => server.role === "CANDIDATE");
+            const votes = id => view.servers.filter(server => server.votedFor === id).length;
+            return candidates.length === 2
+                && view.servers.every(server => server.term === candidates[0].term && server.votedFor !== 0)
+                && candidates.every(candidate => votes(candidate.id) < majority(view));
+        },
+        insight: "A server votes once per term, for the first candidate that asks. With two votes each, nobody has three.",
+        hint: "Let the timers of S1 and S4 run out. Then deliver the request from S1 to S2, and the one from S4 to S3.",
+        solution: "t1.t4.d1.d7",
+    },
+    {
+        id: "two-leaders",
+        asked: "Can two servers lead at once?",
+        title: "Two leaders at once",
+        source: "P 5.2",
+        start: ELECTED_AS_IN_PAPER,
+        task: "S2 leads. Make another server the leader while S2 still believes that it leads.",
+        question: {
+            ask: "Is that allowed at all?",
+            options: ["No, never", "Yes, if they lead different terms"],
+            right: 1,
+            because: "Raft promises only this: at most one leader per term. The old leader simply has not heard of the new term.",
+        },
+        isDone: view => leaders(view).length > 1,
+        insight: "The old leader reaches no majority, so it can finish no write. After an election timeout without answers, it steps down.",
+        hint: "Cut S2 off from all (⋯). Then let the timer of another server run out, and the messages arrive.",
+        solution: "u1-2.u2-3.t3.d15.d18.d19.d22.d23.d24",
+    },
+    {
         id: "normal-replication",
         title: "Commit a command",
         source: "P 5.3",
@@ -56,24 +97,6 @@ const LESSONS = [
         insight: "The leader counts its own copy and one other. The followers learn from the next message that the entry is committed.",
         hint: "Let one Append arrive, and the answer to it. Leave the other message where it is.",
         solution: "p2.d15.d18",
-    },
-    {
-        id: "ask-a-follower",
-        asked: "What if I ask the wrong server?",
-        title: "Ask a follower",
-        source: "P 8",
-        start: ELECTED_AS_IN_PAPER,
-        task: "S1 follows S2. Let a client send its command to S1 (+), and make sure that S1 applies the command.",
-        question: {
-            ask: "What will S1 do with the command?",
-            options: ["Append it to its log", "Forward it to the leader"],
-            right: 1,
-            because: "Only the leader decides on the order of the entries. Otherwise, two servers could give the same index to different commands.",
-        },
-        isDone: view => serverIn(view, 1).state?.length > 0,
-        insight: "The command went to the leader and came back as an entry. In the paper, a follower sends the client to the leader instead.",
-        hint: "Press + at S1 and deliver all messages.",
-        solution: "p1.d15.d16.d19.d20",
     },
     {
         id: "why-not-at-once",
@@ -115,27 +138,67 @@ const LESSONS = [
         solution: "x1.p2.d16.d18.x3.p2",
     },
     {
-        id: "split-vote",
-        title: "Split the votes",
-        source: "P 5.2",
-        start: "4p",
-        task: "Let two of four servers become candidates in the same term, and let every server vote, so that neither candidate wins.",
+        id: "message-twice",
+        asked: "What if a message arrives twice?",
+        title: "The same message, twice",
+        source: "P 5.5",
+        start: `${ELECTED_AS_IN_PAPER}.p2`,
+        task: "S2 sends the other servers a new entry. Let the message to S1 arrive twice.",
         question: {
-            ask: "What does Raft do about a split vote?",
-            options: ["The server with the lower id wins", "The candidates negotiate", "Nothing: the next timer decides"],
-            right: 2,
-            because: "Each candidate draws a new random timeout. The first to run out begins the next term, in which all can vote again.",
+            ask: "Will S1 have the entry twice?",
+            options: ["Yes", "No"],
+            right: 1,
+            because: "The message says where the entry belongs. S1 finds the same entry there, and has nothing to do.",
         },
-        isDone: view => {
-            const candidates = view.servers.filter(server => server.role === "CANDIDATE");
-            const votes = id => view.servers.filter(server => server.votedFor === id).length;
-            return candidates.length === 2
-                && view.servers.every(server => server.term === candidates[0].term && server.votedFor !== 0)
-                && candidates.every(candidate => votes(candidate.id) < majority(view));
+        isDone: (view, play) => {
+            const [, number] = /^[cd](\d+)$/.exec(play.actions[play.at - 1]) ?? [];
+            return view.steps[0]?.message?.entries?.length > 0 && play.actions.slice(0, play.at - 1).includes(`c${number}`);
         },
-        insight: "A server votes once per term, for the first candidate that asks. With two votes each, nobody has three.",
-        hint: "Let the timers of S1 and S4 run out. Then deliver the request from S1 to S2, and the one from S4 to S3.",
-        solution: "t1.t4.d1.d7",
+        insight: "S1 answered twice, and its log stayed the same. So a leader that hears nothing can simply send everything again.",
+        hint: "Point at the message, and choose “Copy arrives”; with the keyboard, press C. Then let the message itself arrive.",
+        solution: "c15.d15",
+    },
+    {
+        id: "follower-ahead",
+        asked: "What does a deposed leader do with its entries?",
+        title: "An entry that nobody else has",
+        source: "P 5.3, Figure 7",
+        start: `${ELECTED_AS_IN_PAPER}.u1-2.u2-3.p2.t3.d18.d21.d22.d25.d26.d27`,
+        task: "S2 was the leader, and took a command that it could send to nobody. S3 leads now. Connect S2 with the others, and follow its entry.",
+        question: {
+            ask: "What becomes of the entry that only S2 has?",
+            options: ["S2 sends it to the new leader", "The new leader's entries replace it", "Both entries are kept"],
+            right: 1,
+            because: "It was never committed, and no client was told that it was. The leader's log decides.",
+        },
+        isDone: (view, play) => deletedEntries(view, play).length > 0,
+        insight: "Only a follower deletes entries, and only those that conflict with the leader's. A leader never deletes anything.",
+        hint: "Open ⋯ at S2 and connect it with all. Then let the next heartbeat of S3 run out, and all messages arrive.",
+        solution: "j1-2.j2-3.t3.d28.d29.d30.d31.d32.d33",
+    },
+    {
+        id: "figure-7",
+        title: "Figure 7: six logs to repair",
+        source: "P 5.3, Figure 7",
+        get panels() {
+            return this.staged ??= Staging.figure7();
+        },
+        get start() {
+            return this.panels[0].run;
+        },
+        task: "Many crashes have left these logs. S1 is a candidate in term 8. Let it win, and make all logs equal.",
+        question: {
+            ask: "S5 has two entries of term 7 that S1 lacks. What becomes of them?",
+            options: ["S1 copies them", "They are deleted"],
+            right: 1,
+            because: "Only S5 has them, so they were never committed. Entries flow only from the leader to its followers.",
+        },
+        isDone: view => leaders(view).some(leader => view.servers.every(server => hasEntry(server, leader.log.at(-1)))),
+        insight: "S1 went back to the last entry that each follower shares with it, and replaced the rest. S4 and S5 had refused to vote for it.",
+        hint: "Press “deliver all”. Then go back, and look for the refusals (✗).",
+        get solution() {
+            return Staging.solution(this.start);
+        },
     },
     {
         id: "the-log-restricts-votes",
@@ -157,6 +220,137 @@ const LESSONS = [
         insight: "A committed entry is on a majority, and a leader needs votes from a majority. At least one server is in both, and it refuses.",
         hint: "Let the timer of S3 run out, and its message arrive at S1.",
         solution: "t3.d21",
+    },
+    {
+        id: "figure-8",
+        title: "Figure 8: on a majority, and lost",
+        source: "P 5.4.2, Figure 8",
+        get panels() {
+            return this.staged ??= Staging.figure8();
+        },
+        get start() {
+            return this.panels[2].run;
+        },
+        task: "This is panel (c). Crash S1, make S5 the leader, and watch index 2.",
+        question: {
+            ask: "The entry of term 2 is on three of five servers. Is it committed?",
+            options: ["Yes", "No"],
+            right: 1,
+            because: "A leader counts copies only of entries of its own term. Earlier entries are committed together with them.",
+        },
+        isDone: (view, play) => {
+            const earlier = play.views.slice(0, play.at);
+            return deletedEntries(view, play).some(entry =>
+                earlier.some(past => past.servers.filter(other => hasEntry(other, entry)).length >= majority(past)));
+        },
+        insight: "Had the leader committed the entry by counting its copies, a committed entry would be lost now.",
+        hint: ["⋯ at S1: crash.", "Click the timer of S5.", "Press “deliver all”."],
+        get solution() {
+            return Staging.solution(this.start, "x1", "t5");
+        },
+    },
+    {
+        id: "what-a-crash-erases",
+        asked: "What does a server forget in a crash?",
+        title: "What a crash erases",
+        source: "P Figure 2, state",
+        start: `${ELECTED_AS_IN_PAPER}.p2.d15.d16.d18.d19.d20.d21.d22.d23`,
+        task: "All servers have applied a command. Crash S1, start it again, and help it to apply the command once more.",
+        question: {
+            ask: "What will S1 still know when it starts again?",
+            options: ["Everything", "Its term, its vote and its log", "Nothing"],
+            right: 1,
+            because: "Only these are on its disk. It has forgotten who leads, and how far the log is committed.",
+        },
+        isDone: (view, play) => play.actions.slice(0, play.at).includes("s1") && serverIn(view, 1).state?.length > 0,
+        insight: "The next message of the leader told S1 that the entry is committed, and S1 could apply it to its empty state.",
+        hint: "⋯ at S1: crash. Then press Restart, let the next heartbeat of S2 run out, and deliver all messages.",
+        solution: "x1.s1.t2.d24",
+    },
+    {
+        id: "vote-twice",
+        asked: "Who may vote twice?",
+        title: "Vote twice in one term",
+        source: "P Figure 2, persistent state",
+        start: "3p.w3.t1.t2",
+        task: "S1 and S2 are candidates in the same term, and the disk of S3 is slow. Make S3 grant its vote to both. It is possible, and harmless. Why?",
+        question: {
+            ask: "S3 has granted its vote, but its disk has not written it yet. Where is the vote?",
+            options: ["On its way to the candidate", "Still at S3"],
+            right: 1,
+            because: "A vote is sent only when a crash can no longer undo it.",
+        },
+        isDone: (view, play) => {
+            const granted = new Map();
+            return play.views.slice(0, play.at + 1).some(past => receipts(past, "RequestVote").some(step => {
+                const {term, votedFor} = serverIn(past, step.server);
+                if (term !== step.message.term || votedFor !== step.message.from) {
+                    return false;
+                }
+                const key = `${step.server} ${step.message.term}`;
+                const isSecond = granted.has(key) && granted.get(key) !== step.message.from;
+                granted.set(key, step.message.from);
+                return isSecond;
+            }));
+        },
+        insight: "The crash took the first vote with it before anybody had received it. Nobody counted on it.",
+        hint: "Let one request for a vote arrive at S3. Crash S3 (⋯) and restart it. Then let the other request arrive.",
+        solution: "d2.x3.s3.d5",
+    },
+    {
+        id: "ask-a-follower",
+        asked: "What if I ask the wrong server?",
+        title: "Ask a follower",
+        source: "P 8",
+        start: ELECTED_AS_IN_PAPER,
+        task: "S1 follows S2. Let a client send its command to S1 (+), and make sure that S1 applies the command.",
+        question: {
+            ask: "What will S1 do with the command?",
+            options: ["Append it to its log", "Forward it to the leader"],
+            right: 1,
+            because: "Only the leader decides on the order of the entries. Otherwise, two servers could give the same index to different commands.",
+        },
+        isDone: view => serverIn(view, 1).state?.length > 0,
+        insight: "The command went to the leader and came back as an entry. In the paper, a follower sends the client to the leader instead.",
+        hint: "Press + at S1 and deliver all messages.",
+        solution: "p1.d15.d16.d19.d20",
+    },
+    {
+        id: "stale-read",
+        asked: "Why is a read not answered at once?",
+        title: "Ask a leader of the past",
+        source: "D 6.4",
+        start: `${ELECTED_AS_IN_PAPER}.u1-2.u2-3.t3.d15.d18.d19.d22.d23.d24.p3.d25.d27.d28.d29`,
+        task: "S3 leads term 2 and has committed a command. S2 has not heard of it, and still believes that it leads. "
+            + "Let a client of S2 read, and find out what it is told.",
+        question: {
+            ask: "What does S2 do with the read?",
+            options: ["It answers at once", "It first asks a majority whether it still leads"],
+            right: 1,
+            because: "Its own state may be old. So a read costs one round of messages (ReadIndex).",
+        },
+        isDone: view => view.steps.some(step => step.answers.some(answer => answer.startsWith("The read is refused"))),
+        insight: "No majority confirms the old leader. It steps down and refuses the read, and the client asks another server.",
+        hint: "⋯ at S2: a client reads. Then let the timer of S2 run out until it gives up.",
+        solution: "r2.t2.t2.t2",
+    },
+    {
+        id: "snapshot",
+        title: "Entries that no longer exist",
+        source: "P 7",
+        start: `${ELECTED_AS_IN_PAPER}.u1-3.u2-3.p2.p2.d15.d18.d21.d22.d23.d24.k2`,
+        task: "S3 was cut off. Meanwhile S2 has compacted its log, and the entries that S3 lacks are gone. Connect S3, and help it to catch up.",
+        question: {
+            ask: "What can S2 send instead of the entries?",
+            options: ["Nothing, S3 is lost", "The state that they led to"],
+            right: 1,
+            because: "A snapshot contains the state of the state machine, and replaces all entries up to its last one.",
+        },
+        isDone: view => receipts(view, "InstallSnapshot")
+            .some(({server, message}) => serverIn(view, server).snapshot === message.fields.lastIncludedIndex),
+        insight: "S3 has discarded its log and continues after the snapshot. It never saw the entries, and has their effect.",
+        hint: "⋯ at S3: connect with all. Let the heartbeat timer of S2 run out, and deliver all.",
+        solution: "j1-3.j2-3.t2.d25.d26.d27.d28.d29.d31.t2.d32.d33.d34.d35",
     },
     {
         id: "disruption",
@@ -193,175 +387,6 @@ const LESSONS = [
         insight: "S3 never raised its term, so S2 stays the leader. The price is one more round of messages before each election.",
         hint: "Click the timer of S2, and deliver all messages.",
         solution: "t2.d33",
-    },
-    {
-        id: "follower-ahead",
-        asked: "What does a deposed leader do with its entries?",
-        title: "An entry that nobody else has",
-        source: "P 5.3, Figure 7",
-        start: `${ELECTED}.u1-2.u2-3.p2.t3.d23.d26.d27.d30.d31.d34.d35.d36`,
-        task: "S2 was the leader, and took a command that it could send to nobody. S3 leads now. Connect S2 with the others, and follow its entry.",
-        question: {
-            ask: "What becomes of the entry that only S2 has?",
-            options: ["S2 sends it to the new leader", "The new leader's entries replace it", "Both entries are kept"],
-            right: 1,
-            because: "It was never committed, and no client was told that it was. The leader's log decides.",
-        },
-        isDone: (view, play) => deletedEntries(view, play).length > 0,
-        insight: "Only a follower deletes entries, and only those that conflict with the leader's. A leader never deletes anything.",
-        hint: "Open ⋯ at S2 and connect it with all. Then let the next heartbeat of S3 run out, and all messages arrive.",
-        solution: "j1-2.j2-3.t3.d37.d38.d39.d40.d41.d42",
-    },
-    {
-        id: "message-twice",
-        asked: "What if a message arrives twice?",
-        title: "The same message, twice",
-        source: "P 5.5",
-        start: `${ELECTED}.p2`,
-        task: "S2 sends the other servers a new entry. Let the message to S1 arrive twice.",
-        question: {
-            ask: "Will S1 have the entry twice?",
-            options: ["Yes", "No"],
-            right: 1,
-            because: "The message says where the entry belongs. S1 finds the same entry there, and has nothing to do.",
-        },
-        isDone: (view, play) => {
-            const [, number] = /^[cd](\d+)$/.exec(play.actions[play.at - 1]) ?? [];
-            return view.steps[0]?.message?.entries?.length > 0 && play.actions.slice(0, play.at - 1).includes(`c${number}`);
-        },
-        insight: "S1 answered twice, and its log stayed the same. So a leader that hears nothing can simply send everything again.",
-        hint: "Point at the message, and choose “Copy arrives”; with the keyboard, press C. Then let the message itself arrive.",
-        solution: "c20.d20",
-    },
-    {
-        id: "what-a-crash-erases",
-        asked: "What does a server forget in a crash?",
-        title: "What a crash erases",
-        source: "P Figure 2, state",
-        start: `${ELECTED}.p2.d20.d21.d23.d24.d25.d26.d27.d28`,
-        task: "All servers have applied a command. Crash S1, start it again, and help it to apply the command once more.",
-        question: {
-            ask: "What will S1 still know when it starts again?",
-            options: ["Everything", "Its term, its vote and its log", "Nothing"],
-            right: 1,
-            because: "Only these are on its disk. It has forgotten who leads, and how far the log is committed.",
-        },
-        isDone: (view, play) => play.actions.slice(0, play.at).includes("s1") && serverIn(view, 1).state?.length > 0,
-        insight: "The next message of the leader told S1 that the entry is committed, and S1 could apply it to its empty state.",
-        hint: "⋯ at S1: crash. Then press Restart, let the next heartbeat of S2 run out, and deliver all messages.",
-        solution: "x1.s1.t2.d29",
-    },
-    {
-        id: "two-leaders",
-        asked: "Can two servers lead at once?",
-        title: "Two leaders at once",
-        source: "P 5.2",
-        start: ELECTED,
-        task: "S2 leads. Make another server the leader while S2 still believes that it leads.",
-        question: {
-            ask: "Is that allowed at all?",
-            options: ["No, Election Safety forbids it", "Yes, if they lead different terms"],
-            right: 1,
-            because: "Election Safety says: at most one leader per term. The old leader simply has not heard of the new term.",
-        },
-        isDone: view => leaders(view).length > 1,
-        insight: "The old leader reaches no majority, so it can commit nothing. After an election timeout without answers, it steps down.",
-        hint: "Cut S2 off from all (⋯). Then let the timer of another server run out, and the messages arrive.",
-        solution: "u1-2.u2-3.t3.d20.d23.d24.d27.d28.d31.d32.d33",
-    },
-    {
-        id: "stale-read",
-        asked: "Why is a read not answered at once?",
-        title: "Ask a leader of the past",
-        source: "D 6.4",
-        start: `${ELECTED}.u1-2.u2-3.t3.d20.d23.d24.d27.d28.d31.d32.d33.p3.d34.d36.d37.d38`,
-        task: "S3 leads term 2 and has committed a command. S2 has not heard of it, and still believes that it leads. "
-            + "Let a client of S2 read, and find out what it is told.",
-        question: {
-            ask: "S2 answers from its own state, which is old. Or does it?",
-            options: ["It answers at once", "It first asks a majority whether it still leads"],
-            right: 1,
-            because: "That is what a read costs without leases: one round of messages (ReadIndex).",
-        },
-        isDone: view => view.steps.some(step => step.answers.some(answer => answer.startsWith("The read is refused"))),
-        insight: "No majority confirms the old leader. It steps down and refuses the read, and the client asks another server.",
-        hint: "⋯ at S2: a client reads. Then let the timer of S2 run out until it gives up.",
-        solution: "r2.t2.t2.t2",
-    },
-    {
-        id: "vote-twice",
-        asked: "Who may vote twice?",
-        title: "Vote twice in one term",
-        source: "P Figure 2, persistent state",
-        start: "3.w3.t1.t2.d1.d4.d7.d8.l2.l5",
-        task: "S1 and S2 are candidates in the same term, and the disk of S3 is slow. Make S3 grant its vote to both. It is possible, and harmless. Why?",
-        question: {
-            ask: "S3 has granted its vote, but its disk has not written it yet. Where is the vote?",
-            options: ["On its way to the candidate", "Still at S3"],
-            right: 1,
-            because: "A vote is sent only when a crash can no longer undo it.",
-        },
-        isDone: (view, play) => {
-            const granted = new Map();
-            return play.views.slice(0, play.at + 1).some(past => receipts(past, "RequestVote").some(step => {
-                const {term, votedFor} = serverIn(past, step.server);
-                if (term !== step.message.term || votedFor !== step.message.from) {
-                    return false;
-                }
-                const key = `${step.server} ${step.message.term}`;
-                const isSecond = granted.has(key) && granted.get(key) !== step.message.from;
-                granted.set(key, step.message.from);
-                return isSecond;
-            }));
-        },
-        insight: "The crash took the first vote with it before anybody had received it. Nobody counted on it.",
-        hint: "Let one request for a vote arrive at S3. Crash S3 (⋯) and restart it. Then let the other request arrive.",
-        solution: "d10.x3.s3.d13",
-    },
-    {
-        id: "figure-8",
-        title: "Figure 8: on a majority, and lost",
-        source: "P 5.4.2, Figure 8",
-        start: ELECTED,
-        task: "S2 leads term 1. Get a command onto two of the three disks, and then have it deleted anyway.",
-        question: {
-            ask: "The entry is on a majority. Is it committed?",
-            options: ["Yes", "Not if it is from an earlier term"],
-            right: 1,
-            because: "A leader counts copies only of entries of its own term. Earlier entries are committed together with them.",
-        },
-        isDone: (view, play) => {
-            const earlier = play.views.slice(0, play.at);
-            return deletedEntries(view, play).some(entry => entry.type === "COMMAND"
-                && earlier.some(past => past.servers.filter(other => hasEntry(other, entry)).length >= majority(past)));
-        },
-        insight: "Had the leader committed the entry by counting its copies, a committed entry would be lost now.",
-        hint: [
-            "Press + at S2. Lose both messages (point at one and choose “Lost”), and crash S2.",
-            "Click the timer of S3, and deliver messages one at a time until S3 leads. Lose its Append, and crash S3.",
-            "Restart S2, click its timer, and deliver all: S2 only learns the new term.",
-            "Click its timer again, and deliver messages one at a time until S1 has the command. Crash S2 right then.",
-            "Restart S3, click its timer, and deliver all: S3 only learns the new term. Click its timer again, and deliver all.",
-        ],
-        solution: "p2.l20.l21.x2.t3.d23.d26.d27.d30.l31.x3.s2.t2.d34.d37.t2.d38.d41.d42.d45.d46.d49.d50.d51.l52.x2.s3.t3.d53.d56.t3.d57.d60.d61.d64.d65.d68.d69",
-    },
-    {
-        id: "snapshot",
-        title: "Entries that no longer exist",
-        source: "P 7",
-        start: `${ELECTED}.u1-3.u2-3.p2.p2.d20.d23.d26.d27.d28.d29.k2`,
-        task: "S3 was cut off. Meanwhile S2 has compacted its log, and the entries that S3 lacks are gone. Connect S3, and help it to catch up.",
-        question: {
-            ask: "What can S2 send instead of the entries?",
-            options: ["Nothing, S3 is lost", "The state that they led to"],
-            right: 1,
-            because: "A snapshot contains the state of the state machine, and replaces all entries up to its last one.",
-        },
-        isDone: view => receipts(view, "InstallSnapshot")
-            .some(({server, message}) => serverIn(view, server).snapshot === message.fields.lastIncludedIndex),
-        insight: "S3 has discarded its log and continues after the snapshot. It never saw the entries, and has their effect.",
-        hint: "⋯ at S3: connect with all. Let the heartbeat timer of S2 run out, and deliver all.",
-        solution: "j1-3.j2-3.t2.d30.d31.d32.d33.d34.d36.t2.d37.d38.d39.d40",
     },
     {
         id: "joint-consensus",

@@ -9,7 +9,7 @@ class LivePanel {
         const button = (key, text, onclick) => el("button", {type: "button", "data-key": key, onclick}, text);
         this.pauseButton = button("present", "Pause the view", () => live.toggle());
         this.slowButton = button("slow-motion", "Slow motion", () => this.act("slow-motion", live.present.isSlowMotion ? "off" : "on"));
-        this.slowButton.title = "The servers' clocks run ten times slower, and each message takes 0.4 s";
+        this.slowButton.title = `The servers' clocks run ten times slower${live.isOwnRaft ? "" : ", and each message takes 0.4 s"}`;
         this.trouble = el("p", {class: "planted", role: "alert", hidden: true});
         this.events = el("div", {});
         this.server = el("select", {"aria-label": "The server that the client uses", "data-key": "server"});
@@ -91,12 +91,16 @@ class LivePanel {
         fill(this.pauseButton, live.isFollowing ? "Pause the view" : "Return to the present");
         this.slowButton.ariaPressed = String(live.present.isSlowMotion);
         fill(this.trouble, !live.isConnected
-            ? "The connection to the cluster is lost. If it was restarted, open its new page with: kv-server/bin/cluster watch"
-            : this.refusal || (live.hasSkipped ? "This page had fallen behind, and has skipped ahead." : ""));
+            ? `The connection to the cluster is lost. To get a new page, run: ${live.isOwnRaft ? "./exercise cluster" : "kv-server/bin/cluster watch"}`
+            : this.refusal || live.brokenRule || (live.hasSkipped ? "This page had fallen behind, and has skipped ahead." : ""));
         this.trouble.hidden = this.trouble.textContent === "";
         const names = live.servers.map(server => nameOf(server.id));
         if (this.server.length !== names.length) {
             fill(this.server, names.map(name => el("option", {"data-key": name}, name)));
+        }
+        if (live.isOwnRaft && live.leader && live.leader.term !== this.chosenInTerm) {
+            this.chosenInTerm = live.leader.term;
+            this.server.value = nameOf(live.leader.id); // a student's followers need not forward requests
         }
         fill(this.keys, live.servers.map(server => this.keysOf(server)));
         if (live.isFollowing && !live.isAimedAt(this.events.querySelector("ol"))) {
@@ -123,7 +127,9 @@ class LivePanel {
             el("h2", {}, "What has happened"),
             present.faults.length > 0 && el("p", {class: "planted faults"}, present.faults.join("; ")),
             this.advice(),
-            el("p", {class: "quiet"}, "Click an event to see its rule and its code, or a put to follow it."),
+            el("p", {class: "quiet"}, this.live.isOwnRaft
+                ? "Put a value at the leader, isolate it, and get the value from the next one. Click an event to see your code."
+                : "Click an event to see its rule and its code, or a put to follow it."),
             el("ol", {class: "rules events"}, kept.map(event => this.event(event))));
     }
 

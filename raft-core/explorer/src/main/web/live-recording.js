@@ -88,7 +88,7 @@ class LiveRecording extends Recording {
     tellStep(line, id, message, received) {
         const server = this.servers.get(id);
         const old = this.old ?? server;
-        if (server.role === "LEADER") {
+        if (server.role === "LEADER" && !line.isFlat) {
             const oldEnd = old.log.at(-1)?.index ?? old.snapshot;
             server.log.filter(entry => entry.index > oldEnd && entry.type === "COMMAND")
                 .forEach(entry => this.lives.set(`${entry.index} ${entry.term}`, new EntryLife(entry)));
@@ -150,5 +150,32 @@ class LiveRecording extends Recording {
                 map.delete(key);
             }
         }
+    }
+}
+
+/** The same for a student's own Raft, whose lines have the flat format, and come without sentences. */
+class FlatLiveRecording extends LiveRecording {
+    static SERVERS = ["n1", "n2", "n3"];
+
+    constructor(now) {
+        const steps = new Map(FlatLiveRecording.SERVERS.map(name => [name, new FlatSteps(name, FlatLiveRecording.SERVERS)]));
+        const [first, ...others] = [...steps].map(([name, server]) => ({...server.start(now), name}));
+        super(first, Object.fromEntries(FlatLiveRecording.SERVERS.map(name => [name, name])));
+        others.forEach(line => this.add(line));
+        this.steps = steps;
+        this.fields = new Fields();
+        this.isFlat = true;
+    }
+
+    /** {@code about} has the fields of the line that follows a step. */
+    translated(line, about) {
+        return line.log ? this.steps.get(line.server).step({...FlatSteps.completed(this.fields.read(line, "step", ""), this.fields), ...about}) : line;
+    }
+
+    /** What a line has changed since the view before it. */
+    sentences(line, before) {
+        const view = this.views.at(-1);
+        const isToldByTitle = line.event || line.stopped;
+        return view === before ? [] : [newsOf(before, view), view.said, isToldByTitle && view.title, line.suspect].filter(text => text);
     }
 }

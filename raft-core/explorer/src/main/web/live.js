@@ -15,6 +15,7 @@ class Live {
         this.play = play;
         this.player = player;
         this.network = network;
+        this.isOwnRaft = why.source.whose === "your Raft";
         this.isFollowing = true;
         this.isConnected = false;
         this.present = {keys: {}, paused: [], faults: [], isSlowMotion: false};
@@ -28,6 +29,7 @@ class Live {
         this.lifePanel = new LifePanel(byId("life"), this);
         this.experiments = new Experiments(byId("task"), play, this);
         document.body.classList.add("live");
+        document.body.classList.toggle("own-raft", this.isOwnRaft);
         addEventListener("pointermove", () => this.pointedAt = Date.now());
         const events = new EventSource("events");
         events.onopen = () => this.begin();
@@ -50,7 +52,7 @@ class Live {
         this.lifePanel.close();
     }
 
-    receive({names, line, sentences, rules = [], present}) {
+    receive({names, line, about, sentences, rules = [], present}) {
         if (names) {
             this.names = names;
             return;
@@ -61,7 +63,12 @@ class Live {
             return;
         }
         line.now = Number(line.now);
-        if (this.recording === null) {
+        if (about) {
+            this.forgotten = this.recording ? this.forgotten : 0;
+            this.recording ??= new FlatLiveRecording(line.now);
+            this.brokenRule = about.suspect ?? this.brokenRule;
+            line = this.recording.translated(line, about);
+        } else if (this.recording === null) {
             this.recording = line.name ? new LiveRecording(line, this.names) : null;
             this.forgotten = 0;
             return;
@@ -69,7 +76,7 @@ class Live {
         const last = this.recording.views.at(-1);
         const {sent, lifeSteps} = this.recording.add(line);
         const step = {moment: this.recording.latest, now: line.now, server: line.after && this.recording.names.of(line.server)};
-        sentences.forEach((text, i) => this.addEvent(this.sentences, text, {...step, rule: rules[i]}));
+        (sentences ?? this.recording.sentences(line, last)).forEach((text, i) => this.addEvent(this.sentences, text, {...step, rule: rules[i]}));
         lifeSteps.filter(({life}) => life.entry.sign !== MEMBER_SIGN).forEach(lifeStep => this.addWrite(lifeStep));
         if (this.hasHistory && this.isFollowing && !document.hidden && !stillness.matches) {
             sent.filter(message => message.from !== message.to).forEach(message => this.fly(message));
@@ -262,7 +269,7 @@ class Live {
         const button = verb => el("button", {
             type: "button", "data-key": `${verb}${server.id}`, "aria-label": `${verb} ${name}`, onclick: () => this.panel.act(verb, name),
         }, verb);
-        const verbs = !server.running ? ["restart"] : ["kill", this.isPaused(server) ? "resume" : "pause", "isolate"];
+        const verbs = !server.running ? ["restart"] : this.isOwnRaft ? ["kill", "isolate"] : ["kill", this.isPaused(server) ? "resume" : "pause", "isolate"];
         return this.isFollowing && el("div", {class: "buttons"}, verbs.map(button));
     }
 }

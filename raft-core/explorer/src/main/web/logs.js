@@ -5,7 +5,7 @@ const LEGEND = [
     ["committed", "a", "committed"],
     ["", "a", "not known to be committed"],
     ["unforced", "a", "not on disk yet: a crash loses it"],
-    ["", "⚙", "the members"],
+    ["", "⚙", "the list of servers"],
     ["", "–", "a new leader's empty entry"],
 ];
 
@@ -16,7 +16,8 @@ class Logs {
         this.newestAt = 0;
     }
 
-    show(view) {
+    /** {@code isFlat} is true for anybody's Raft, whose entries have no kinds and no disk. */
+    show(view, isFlat) {
         const servers = view.servers.filter(server => server.isObserved !== false);
         const end = Math.max(...servers.map(server => server.snapshot + server.log.length));
         const first = Math.max(1, end - MOST_ENTRIES, Math.min(...servers.map(server => server.snapshot)));
@@ -25,7 +26,7 @@ class Logs {
         const isScrolledBack = this.root.querySelector(".scroll")?.scrollLeft < this.newestAt - 1 && this.width === innerWidth;
         this.width = innerWidth;
         const hasMemberSign = servers.some(server => server.log.some(entry => entry.sign === MEMBER_SIGN));
-        const legend = hasMemberSign ? [...LEGEND, ["", MEMBER_SIGN, "a member publishes its name and URLs"]] : LEGEND;
+        const legend = hasMemberSign ? [...LEGEND, ["", MEMBER_SIGN, "a member publishes its name and URLs"]] : LEGEND.slice(0, isFlat ? 2 : undefined);
         fill(this.root,
             el("div", {class: "scroll", tabindex: "0", "data-key": "logs"},
                 el("table", {"aria-label": "Logs of the servers"},
@@ -36,7 +37,8 @@ class Logs {
                     el("tbody", {}, servers.map(server => this.row(server, first, last))))),
             el("p", {class: "legend"},
                 legend.map(([kind, sign, text]) => el("span", {}, el("span", {class: `entry term-1 ${kind}`}, sign), ` ${text}`)),
-                el("span", {}, "colour and small number: term")));
+                el("span", {}, "colour and small number: term")),
+            view.clients && !live && el("ul", {class: "requests", "aria-label": "Clients"}, view.clients.map(text => el("li", {}, text))));
         const scroll = this.root.querySelector(".scroll");
         const edge = Math.max(0, ...[...scroll.querySelectorAll("td.entry")].map(cell => cell.offsetLeft + cell.offsetWidth));
         this.newestAt = Math.min(edge + 20, scroll.scrollWidth) - scroll.clientWidth;

@@ -2,7 +2,7 @@
 class Player {
     constructor(play) {
         this.play = play;
-        this.pause = 350;
+        this.pause = isEmbedded ? 900 : 350;
         this.timer = null;
     }
 
@@ -35,6 +35,11 @@ class Player {
 
 const json = id => JSON.parse(document.getElementById(id).textContent);
 const byId = id => document.getElementById(id);
+
+/** In a chapter of the book, the page shows one lesson, and no code that would give the solution away. */
+const isEmbedded = window.parent !== window || location.search === "?embedded";
+document.body.classList.toggle("embedded", isEmbedded);
+
 const play = new Play(showAll, () => lesson.look());
 const player = new Player(play);
 const mistakes = new Mistakes(json("mistakes"));
@@ -49,6 +54,7 @@ const recordings = new RecordingFiles(json("recordings"), {
     dialog: byId("unreadable"),
     onRead: recording => {
         player.stop();
+        why.isWelcoming = false;
         lesson.begin(null);
         play.playBack(recording);
     },
@@ -58,10 +64,15 @@ const stillness = matchMedia("(prefers-reduced-motion: reduce)");
 /** Only on the page that a local cluster serves. */
 const live = location.protocol === "http:" && location.pathname.endsWith("/live") ? new Live(play, player, network) : null;
 
+const INTRODUCTION_STEPS = 60;
+
 let addressTimer = 0;
 
 /** Not after each step of a fast run, because browsers limit how often a page may do this. */
 function writeAddress() {
+    if (why.isWelcoming || isEmbedded) {
+        return;
+    }
     history.replaceState(null, "", `#${play.text}${lesson.chosen ? `&${lesson.chosen.id}` : ""}`);
 }
 
@@ -98,11 +109,15 @@ function showAll(from, isPassage = false) {
     }
     network.show(play.view, isNext ? play.actions[from] : "", duration);
     if (!isPresent || !live.isAimedAt(logs.root.querySelector("tbody"))) {
-        logs.show(play.view);
+        logs.show(play.view, play.recording?.isFlat);
     }
     lesson.show();
     if (!isPresent) {
         why.show(isPassage ? from : null);
+    }
+    if (why.isWelcoming && play.at >= INTRODUCTION_STEPS) {
+        player.stop();
+    } else if (!isPresent && !why.isWelcoming) {
         byId("side").scrollTop = 0;
     }
     timeline.show();
@@ -115,7 +130,7 @@ function showAll(from, isPassage = false) {
     byId("lesson").value = lesson.chosen?.id ?? "";
     byId("size").value = play.size;
     byId("mistake").value = play.mistake;
-    byId("beginning").hidden = play.at > 0 || lesson.chosen !== null || play.recording !== null;
+    byId("beginning").hidden = (play.at > 0 && !why.isWelcoming) || lesson.chosen !== null || play.recording !== null;
     if (!player.isPlaying) {
         announce(news(from, isPassage));
     }
@@ -135,6 +150,7 @@ async function openAddress() {
     if (live) {
         return;
     }
+    why.isWelcoming = false;
     const [run, lessonId] = location.hash.slice(1).split("&");
     if (!hasCore) {
         play.playBack(await recordingOfPage(), run.includes("@") ? Play.parse(run).at : undefined);
@@ -146,9 +162,29 @@ async function openAddress() {
         play.playBack(await recordings.of(lesson.chosen.id), run.startsWith("recording") ? Play.parse(run).at : 0);
         return;
     }
-    const link = Play.parse(run || lesson.chosen?.start || "3");
-    const size = /^[3-7]p?$/.test(link.size) ? link.size : "3";
+    const link = Play.parse(run || lesson.chosen?.start || "3p");
+    const size = /^[3-7]p?$/.test(link.size) ? link.size : "3p";
     open({...link, size, mistake: link.mistake ?? ""}, link.at);
+    if (!run && !lesson.chosen && !stillness.matches) {
+        introduce();
+    }
+}
+
+/** The cluster elects a leader by itself beside the welcome, until the reader does something. */
+function introduce() {
+    why.isWelcoming = true;
+    player.toggle();
+    const end = new AbortController();
+    for (const type of ["click", "keydown"]) {
+        addEventListener(type, event => {
+            end.abort();
+            why.isWelcoming = false;
+            if (event.key !== " " && event.target !== timeline.playButton) {
+                player.stop();
+                timeline.show();
+            }
+        }, {capture: true, signal: end.signal});
+    }
 }
 
 function open(run, at) {
@@ -166,7 +202,7 @@ async function openLesson(id) {
         player.stop();
         play.playBack(await recordings.of(id), 0);
     } else {
-        const start = Play.parse(lesson.chosen?.start ?? "3");
+        const start = Play.parse(lesson.chosen?.start ?? "3p");
         open({...start, mistake: ""}, start.at);
     }
     scrollTo(0, 0);
@@ -192,13 +228,16 @@ if (live) {
 
 byId("lesson").append(
     el("option", {value: ""}, "free play"),
-    ...[["You are the network", false], ["Disks and snapshots, recorded", true]].map(([label, isRecorded]) =>
-        el("optgroup", {label}, LESSONS
-            .filter(lesson => Boolean(lesson.isRecorded) === isRecorded)
+    ...[
+        ["You are the network", LESSONS.filter(({isRecorded}) => !isRecorded)],
+        ["Disks and snapshots, recorded", RECORDED_LESSONS],
+        ["Without the rule, recorded", PROBLEMS],
+    ].map(([label, lessons]) =>
+        el("optgroup", {label}, lessons
             .map(({id, title}) => el("option", {value: id}, `${LESSONS.findIndex(lesson => lesson.id === id) + 1}. ${title}`)))));
 byId("lesson").addEventListener("change", () => openLesson(byId("lesson").value));
-byId("size").append(...[["With pre-vote", ""], ["As in the paper, without pre-vote", "p"]].map(([label, paper]) =>
-    el("optgroup", {label}, [3, 4, 5, 6, 7].map(size => el("option", {value: size + paper}, `${size} servers${paper && ", paper"}`)))));
+byId("size").append(...[["As in the paper", "p"], ["With pre-vote", ""]].map(([label, paper]) =>
+    el("optgroup", {label}, [3, 4, 5, 6, 7].map(size => el("option", {value: size + paper}, `${size} servers${paper ? "" : ", pre-vote"}`)))));
 byId("mistake").append(
     el("option", {value: ""}, "all rules kept"),
     ...mistakes.list.map(({id, title}) => el("option", {value: id}, `Break: ${sentence(title)}`)));

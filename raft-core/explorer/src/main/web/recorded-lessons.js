@@ -144,4 +144,19 @@ const RECORDED_LESSONS = [
     hint: "Press → again and again, or ▶▶ at the bottom. The time line leads to any moment.",
 }));
 
-LESSONS.push(...RECORDED_LESSONS);
+/** The failures with which the chapters of the book begin. BookTest records them from a Raft with one model-written bug each. */
+const PROBLEMS = [
+    "A server votes twice", "A follower obeys an old leader", "A leader answers at once", "A voter ignores the logs",
+    "A leader counts copies of an old entry", "A server forgets its log", "A leader reads without asking", "A snapshot's keys are not loaded",
+].map((title, i) => ({
+    id: `problem-${i + 1}`,
+    title,
+    source: `chapter ${i + 1}`,
+    isRecorded: true,
+    task: "Press “Show me” to watch it, or “next” for one step. Keep an eye on the clients, below the logs.",
+    isDone: (view, play) => play.recording !== null && play.isAtEnd,
+    insight: "The chapter's rule prevents this.",
+    hint: "The “!” on the time line marks the step that is wrong.",
+}));
+
+LESSONS.push(...RECORDED_LESSONS, ...PROBLEMS);

@@ -125,6 +125,8 @@ class Recording {
             servers,
             messages: this.messages.filter(message => message.from !== message.to && !message.isWaiting),
             cuts: this.cuts,
+            clients: this.clients,
+            judgedStep: this.judgedStep,
             steps: [],
             ...more,
         };
@@ -152,6 +154,8 @@ class Recording {
 
     follow(line, at) {
         this.now = line.now;
+        this.clients = line.clients ?? this.clients;
+        this.judgedStep = /^step \d+$/.test(line.place) ? line.place : this.judgedStep; // the judge's text counts heartbeats, too
         const isOpening = this.isBeginning && !line.suspect && (isStart(line) || line.said !== undefined);
         if (!isOpening && !line.servers && !("recording" in line)) {
             this.showBeginning();
@@ -379,12 +383,13 @@ class Recording {
             rules: line.rules.filter(rule => typeof rule === "string"),
             answers: recordedAnswers(line.effects),
             ran: line.ran,
+            printed: line.printed,
             place: line.place,
             brokenRule: line.brokenRule,
             isFromClient: isFromClient(line.input) && !line.ran && !line.suspect,
             suspect: line.suspect && String(line.suspect),
         };
-        const isQuiet = !step.suspect && (!line.ran || line.isFlat) && !line.isBeforeFailure && !line.isNotable && !line.event && Object.keys(line.after).length === 0
+        const isQuiet = !step.suspect && !step.printed && (!line.ran || line.isFlat) && !line.isBeforeFailure && !line.isNotable && !line.event && Object.keys(line.after).length === 0
             && !line.effects.writes && step.answers.length === 0
             && (message ? isRoutine(message) : [null, "Input.Tick"].includes(line.input?.kind ?? null))
             && step.rules.every(rule => COMMON_RULES.has(rule));

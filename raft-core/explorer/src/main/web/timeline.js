@@ -9,7 +9,7 @@ class Timeline {
         this.playButton = button("play", "Let the cluster run by itself (Space)", "▶", () => player.toggle());
         this.speed = el("select", {"aria-label": "Speed"},
             [["slow", 900], ["normal", 350], ["fast", 80]].map(([name, pause]) =>
-                el("option", {value: String(pause), selected: name === "normal"}, name)));
+                el("option", {value: String(pause), selected: pause === player.pause}, name)));
         this.speed.addEventListener("change", () => player.setPause(Number(this.speed.value)));
         this.marks = el("div", {class: "marks", "aria-hidden": "true"});
         this.slider = el("input", {type: "range", min: "0", "aria-label": "Moment of the run", "data-key": "slider"});
@@ -38,7 +38,7 @@ class Timeline {
         this.nextButton.disabled = this.play.recording ? this.play.isAtEnd : this.play.view.broken !== undefined;
         this.allButton.hidden = this.play.recording !== null;
         this.allButton.disabled = this.play.view.messages.length === 0 || this.play.view.broken !== undefined;
-        fill(this.count, `${at} / ${actions.length}`);
+        fill(this.count, this.play.view.judgedStep ?? `${at} / ${actions.length}`);
         this.formerButton.hidden = former === null;
         fill(this.playButton, this.player.isPlaying ? "❚❚" : "▶▶");
         this.marks.replaceChildren(...actions.map((_, i) => this.mark(i)).filter(mark => mark));

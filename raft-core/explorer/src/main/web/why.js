@@ -29,7 +29,7 @@ class Why {
             fill(this.root, this.heading(this.play.recording, view));
             return;
         }
-        if (at === 0) {
+        if (at === 0 || this.isWelcoming) {
             fill(this.root, this.play.mistake ? this.planted(this.mistakes.find(this.play.mistake)) : this.welcome());
             return;
         }
@@ -69,6 +69,8 @@ class Why {
                 "From here on, the two cores do different things. In the other one, this came next: ", this.play.parting),
             this.contents(view.steps[0]?.message),
             !view.isNewRun && this.changes(changes(views[at - 1], view)),
+            view.steps.filter(step => step.printed?.length > 0).map(step =>
+                el("pre", {class: "printed"}, el("b", {}, `${nameOf(step.server)} prints\n`), step.printed.join("\n"))),
             view.confirmed?.map(claim => el("p", {class: "confirmed"}, claim)),
             steps.map(step => step.answers.map(answer =>
                 el("p", {class: "answer"}, `${nameOf(step.server)} answers its client: ${plain(answer)}`))),
@@ -82,7 +84,7 @@ class Why {
             ran.length > 1 && el("p", {class: "methods", role: "group", "aria-label": "Methods that ran"}, ran.map((other, i) => el("button", {
                 type: "button", "data-key": `method${i}`, "aria-pressed": String(other === this.chosen), onclick: () => this.choose(other),
             }, Source.isFile(other.type) ? other.method || other.type : `${other.type}.${other.method}`))),
-            method && this.code(method));
+            method && !isEmbedded && this.code(method));
         this.scrollToMarks();
     }
 
@@ -202,11 +204,11 @@ class Why {
 
     welcome() {
         return [
-            el("h2", {}, "Nothing has happened yet"),
-            el("p", {}, "All servers have just started. They are followers and wait to hear from a leader. There is none."),
-            el("p", {}, "The server whose timer runs out first asks for votes. ",
-                el("b", {}, "Click the timer of a server"), ", or press ", el("kbd", {}, "→"), " and see which one is first."),
-            el("p", {}, `Each step shows the rules of Raft that a server applies, and the lines that apply them. This page runs ${this.source.whose}.`),
+            el("h2", {}, this.isWelcoming ? "Three servers elect a leader" : "Nothing has happened yet"),
+            el("p", {}, "All servers begin as followers, and wait to hear from a leader."),
+            el("p", {}, "The server whose timer runs out first becomes a candidate, and asks for votes. ",
+                el("b", {}, "Click the timer of a server"), ", or press ", el("kbd", {}, "→"), " for the next event."),
+            !isEmbedded && el("p", {}, `Each step shows the rules of Raft that a server applies, and the lines that apply them. This page runs ${this.source.whose}.`),
             el("p", {class: "buttons outside-lessons"}, el("button", {
                 type: "button", "data-key": "first-lesson", onclick: () => this.openLesson(LESSONS[0].id),
             }, "New to Raft? Begin with the first lesson")),
@@ -214,7 +216,7 @@ class Why {
             el("ul", {class: "questions outside-lessons"}, LESSONS.filter(({asked}) => asked).map(({id, asked}) => el("li", {}, el("button", {
                 type: "button", "data-key": `ask-${id}`, onclick: () => this.openLesson(id),
             }, asked)))),
-            el("p", {class: "quiet"}, "What replication lag, lost answers, clocks and partitions do to data: ",
+            el("p", {class: "quiet outside-lessons"}, "What replication lag, lost answers, clocks and partitions do to data: ",
                 theoryLink("Distributed data, step by step"), "."),
         ];
     }

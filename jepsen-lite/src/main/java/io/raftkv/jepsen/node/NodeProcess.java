@@ -261,6 +261,10 @@ final class NodeProcess {
         writer.shutdownNow();
     }
 
+    ProcessHandle handle() {
+        return process.toHandle();
+    }
+
     private boolean awaitExit() {
         try {
             return process.waitFor(EXIT_MILLIS, TimeUnit.MILLISECONDS);

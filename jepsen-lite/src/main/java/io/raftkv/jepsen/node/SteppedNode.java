@@ -84,6 +84,11 @@ public final class SteppedNode implements AutoCloseable {
                 Optional.empty());
     }
 
+    /** The process, for measuring it or sending it a signal. */
+    public ProcessHandle handle() {
+        return process.handle();
+    }
+
     @Override
     public void close() {
         process.kill();

@@ -112,12 +112,8 @@ class ManualIT {
     }
 
     @Test
-    void manualHasAtMost50000WordsWithoutTheExerciseSheets() {
-        assertThat(pages.stream()
-                        .filter(page -> !page.file().startsWith(ROOT.resolve("raft-core/exercises/raft")))
-                        .mapToLong(Page::words)
-                        .sum())
-                .isLessThanOrEqualTo(50_000);
+    void manualHasAtMost55000Words() {
+        assertThat(pages.stream().mapToLong(Page::words).sum()).isLessThanOrEqualTo(55_000);
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class ExplorerPage {
             "source",
             "mistakes",
             "why",
+            "figures",
             "lessons",
             "recorded-lessons",
             "solution",
@@ -54,6 +55,9 @@ public final class ExplorerPage {
             "live-panel",
             "live",
             "main");
+
+    /** Each chapter of the book begins with a recorded failure, which a page with lessons contains. */
+    private static final int CHAPTERS = 8;
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([a-z.]+)}}");
 
@@ -143,6 +147,11 @@ public final class ExplorerPage {
                 script -> scripts.append(resource(script + ".js").strip()).append('\n'));
         var compressed = new TreeMap<String, String>();
         recordings.forEach((name, text) -> compressed.put(name, compressed(text)));
+        if (!recordings.containsKey("")) {
+            for (int chapter = 1; chapter <= CHAPTERS; chapter++) {
+                compressed.put("problem-" + chapter, compressed(resource("problems/" + chapter + ".jsonl")));
+            }
+        }
         Map<String, String> parts = Map.of(
                 "style.css", resource("style.css") + resource("live.css"),
                 "core.js", core,

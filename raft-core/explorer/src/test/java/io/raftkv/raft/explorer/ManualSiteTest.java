@@ -71,6 +71,16 @@ class ManualSiteTest {
     }
 
     @Test
+    void eachChapterHasAProblemALessonAndFoldedCode() {
+        assertThat(pages.keySet().stream()
+                        .filter(page -> page.toString().matches(".*/book/\\d-.*"))
+                        .map(pages::get))
+                .hasSize(8)
+                .allSatisfy(html -> assertThat(html)
+                        .containsSubsequence("<iframe", "problem-", "<iframe", "<details>", "class=\"k", "</details>"));
+    }
+
+    @Test
     void everyPageInTheNavigationDrawsItsDiagramsAndFitsTheWindow() throws IOException {
         browser.open(site.toUri() + "index.html");
         var urls = links("document", ".md-nav--primary a:not([href*='#'])");
@@ -96,6 +106,10 @@ class ManualSiteTest {
 
     @ParameterizedTest
     @CsvSource({
+        "what is raft, raft-core/docs/book/index",
+        "getting started, raft-core/docs/book/index",
+        "split vote, raft-core/docs/book/1-election",
+        "linearizability, raft-core/docs/book/7-store",
         "split brain, kv-server/docs/split-brain",
         "quorum lost, kv-server/docs/recovery",
         "restore backup, kv-server/docs/restore",

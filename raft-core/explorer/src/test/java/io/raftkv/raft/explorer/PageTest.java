@@ -252,16 +252,10 @@ class PageTest {
         browser.open(PAGE + "#&figure-8");
         browser.click("[data-key=hint]");
         browser.assertInView("hint", ".hint li", "[data-key=show]");
-        browser.evaluate("""
-                const oldest = letter => play.act(letter + play.view.messages[0].number);
-                const until = (id, holds) => { while (!holds(serverIn(play.view, id))) oldest("d"); };
-                const acts = text => text.split(" ").forEach(action =>
-                    action === "all" ? play.deliverAll() : action === "lose" ? oldest("l") : play.act(action));
-                acts("p2 lose lose x2 t3");
-                until(3, server => server.role === "LEADER");
-                acts("lose x3 s2 t2 all t2");
-                until(1, server => server.log.at(-1).type === "COMMAND");
-                acts("x2 s3 t3 all t3 all");""");
+        browser.click("[data-key=more1]");
+        browser.click(".menu [role=menuitem]:nth-of-type(2)");
+        browser.click("[data-key=timer5]");
+        browser.click("[data-key=all]");
         assertThat(browser.text("#task")).contains("Done.");
     }
 
@@ -354,7 +348,7 @@ class PageTest {
         assertThat(browser.evaluate("""
                 (async () => {
                     const unsolved = [];
-                    for (const {id} of RECORDED_LESSONS) {
+                    for (const {id} of [...RECORDED_LESSONS, ...PROBLEMS]) {
                         await openLesson(id);
                         const wasDone = lesson.isDone;
                         while (play.next()) {}
@@ -460,6 +454,33 @@ class PageTest {
         assertThat(browser.text(".broken h2")).isEqualTo("Election Safety is broken");
         browser.press("Home", 36);
         assertThat(browser.text("#why h2")).isEqualTo("Vote survives a crash");
+    }
+
+    @Test
+    void figuresHaveTheLogsOfThePaper() throws IOException {
+        String logs =
+                ".map(panel => panel.servers.map(server => server.log.map(entry => entry.term).join('')).join(' ')).join(' | ')";
+        assertThat(browser.evaluate("Staging.figure7()" + logs))
+                .isEqualTo("1114455666 111445566 1114 11144556666 111445566677 1114444 11122233333");
+        assertThat(browser.evaluate("Staging.figure8()" + logs))
+                .isEqualTo("12 12 1 1 1 | 12 12 1 1 13 | 124 12 12 1 13 | 13 13 13 13 135 | 124 124 124 1 13");
+    }
+
+    @Test
+    void pageBeginsWithThePapersElectionInMotion() throws IOException {
+        browser.open(PAGE);
+        browser.await("leaders(play.view).length > 0");
+
+        assertThat(browser.evaluate("JSON.stringify(play.views)")).doesNotContain("PRE_CANDIDATE");
+        browser.assertInView("welcome", "[data-key=first-lesson]");
+        browser.click("[data-key=first-lesson]");
+        assertThat(browser.evaluate("`${player.isPlaying} ${play.text}`")).isEqualTo("false 3p");
+    }
+
+    @Test
+    void noLessonUsesPreVoteBeforeItIsExplained() throws IOException {
+        assertThat(browser.evaluate("LESSONS.find(lesson => !/^\\dp/.test(lesson.start)).id"))
+                .isEqualTo("pre-vote");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.raftkv.raft.exercise.course.Exercise;
 import io.raftkv.raft.exercise.course.Folder;
 import io.raftkv.raft.exercise.course.Language;
 import io.raftkv.raft.exercise.course.RaftProject;
+import io.raftkv.raft.exercise.course.Template;
 import io.raftkv.raft.exercise.course.Unusable;
 import io.raftkv.raft.exercise.judge.CompiledCore;
 import io.raftkv.raft.exercise.judge.Explanation;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -170,10 +172,10 @@ public final class ExerciseCommand {
     }
 
     private void startRaft(RaftProject project) throws IOException {
-        project.create(Stream.of(Stage.values()).map(Stage::page).toList(), home);
+        project.create(Stream.of(Stage.values()).collect(Collectors.toMap(Stage::page, Stage::chapter)), home);
         out.println(RaftProject.TITLE);
         out.println();
-        out.println("Read      " + project.path().resolve("README.md"));
+        out.println("Read      " + project.path().resolve(Stage.ELECTION.page()) + ", and README.md beside it");
         out.println("Write     " + project.path().resolve(project.language().mainFile()));
         out.println("Check     " + forShell(Path.of(".").resolve(project.path()).resolve("exercise")) + " check");
     }
@@ -212,7 +214,7 @@ public final class ExerciseCommand {
         Optional<RaftProject> raft = workspace().raftIfMeant(name);
         if (raft.isPresent()) {
             return new RaftExercise(raft.get(), out)
-                            .check(RaftExercise.stages(stages), browser(staysClosed), commandLine("debug"))
+                            .check(RaftExercise.stages(stages), browser(staysClosed), this::commandLine)
                     ? PASSED
                     : NOT_PASSED;
         }
@@ -333,10 +335,17 @@ public final class ExerciseCommand {
     @Command(
             name = "cluster",
             modelTransformer = PassesOptionsOn.class,
-            description = "Runs three real servers on your core. Other arguments are those of kv-server/bin/cluster,"
-                    + " such as 'isolate leader' in a second terminal.")
-    int cluster(@Parameters(paramLabel = "ARGUMENT") @Nullable List<String> given) throws IOException {
+            description =
+                    "Runs three servers with your code, on a live page. Except for raft, other arguments are those of kv-server/bin/cluster,"
+                            + " such as 'isolate leader' in a second terminal.")
+    int cluster(@Parameters(paramLabel = "ARGUMENT") @Nullable List<String> given)
+            throws IOException, InterruptedException {
         List<String> arguments = Objects.requireNonNullElse(given, List.of());
+        Optional<RaftProject> raft = workspace().raftIfMeant(null);
+        if (raft.isPresent()) {
+            new RaftExercise(raft.get(), out).cluster(browser(RaftOptions.parse(arguments, "--no-open").staysClosed));
+            return NOT_PASSED;
+        }
         Folder folder = workspace().started(null);
         var launch = new Launch(home, folder);
         return Launch.startsCluster(arguments)
@@ -347,10 +356,24 @@ public final class ExerciseCommand {
     @Command(
             name = "jepsen",
             modelTransformer = PassesOptionsOn.class,
-            description = "Tests whole servers with your core under random faults, for a minute. Other arguments are"
+            description = "Tests your code under random faults, for a minute. For raft, it takes --within 10m, --seed N"
+                    + " and --stages RANGE (default: 7-8). Otherwise, arguments are"
                     + " those of jepsen-lite/bin/jepsen-lite, or of its command 'run'.")
     int jepsen(@Parameters(paramLabel = "ARGUMENT") @Nullable List<String> given) throws IOException {
         List<String> arguments = Objects.requireNonNullElse(given, List.of());
+        Optional<RaftProject> raft = workspace().raftIfMeant(null);
+        if (raft.isPresent()) {
+            var options = RaftOptions.parse(arguments, "--within", "--seed", "--stages", "--no-open");
+            return new RaftExercise(raft.get(), out)
+                            .search(
+                                    RaftExercise.stages(options.stages),
+                                    options.seed,
+                                    options.within(),
+                                    browser(options.staysClosed),
+                                    this::commandLine)
+                    ? PASSED
+                    : NOT_PASSED;
+        }
         Folder folder = workspace().started(null);
         var launch = new Launch(home, folder);
         return withOwnCore(folder, (core, compiled) -> launch.jepsen(arguments, core, compiled));
@@ -377,9 +400,14 @@ public final class ExerciseCommand {
         return Launch.run(program.with(core, compiled));
     }
 
-    @Command(name = "hint", description = "Prints one more hint each time.")
+    @Command(name = "hint", description = "Prints one more hint each time; for raft, one about the broken rule.")
     void hint(@Parameters(arity = "0..1", paramLabel = "NAME", description = CURRENT) @Nullable String name)
             throws IOException {
+        Optional<RaftProject> raft = workspace().raftIfMeant(name);
+        if (raft.isPresent()) {
+            new RaftExercise(raft.get(), out).hint();
+            return;
+        }
         Folder folder = workspace().started(name);
         List<String> hints = folder.exercise().hints();
         int count = folder.takeHint();
@@ -393,9 +421,13 @@ public final class ExerciseCommand {
     void solution(@Parameters(arity = "0..1", paramLabel = "NAME", description = CURRENT) @Nullable String name)
             throws IOException {
         Workspace workspace = workspace();
-        Folder folder = name == null || RaftProject.NAME.equalsIgnoreCase(name)
-                ? workspace.started(name)
-                : workspace.folderOf(Course.named(name));
+        if (RaftProject.NAME.equalsIgnoreCase(name)
+                || workspace.raftIfMeant(name).isPresent()) {
+            out.println("// Stages 1 to 7, in Java. For snapshots, see 'Read it' in chapter 8 of the book.");
+            out.println(Template.resource("raft/solution/Raft.java"));
+            return;
+        }
+        Folder folder = name == null ? workspace.started(name) : workspace.folderOf(Course.named(name));
         for (Core.Method method : folder.exercise().solution()) {
             out.println("// " + method.type() + ".java");
             out.println(method.text());

@@ -14,12 +14,16 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ final class RaftExercise {
     private static final String FAILURE_PAGE = "failure.html";
     private static final String FAILURE_SCRIPT = "failure.txt";
     private static final int SHOWN_LINES = 30;
+    private static final String HINT = "hint.txt";
+    private static final int RUNS_PER_LINE = 50;
 
     private final RaftProject project;
     private final Map<String, String> sources;
@@ -52,9 +58,60 @@ final class RaftExercise {
         return all.subList(range.charAt(0) - '1', range.charAt(range.length() - 1) - '0');
     }
 
-    /** Returns whether the stages pass. {@code browser} gets the link to a failure. */
-    boolean check(List<Stage> stages, Consumer<String> browser, String debugCommand) throws IOException {
+    /**
+     * Returns whether the stages pass.
+     *
+     * @param browser gets the link to a failure
+     * @param commandLine tells how the student runs another command
+     */
+    boolean check(List<Stage> stages, Consumer<String> browser, UnaryOperator<String> commandLine) throws IOException {
         out.println("Checking " + RaftProject.NAME);
+        if (!passes(judge -> judge.check(stages, stage -> out.println("✓ " + stage)), browser, commandLine)) {
+            return false;
+        }
+        out.println("Passed: no run of these stages has broken a rule.");
+        if (stages.getLast() == Stage.SNAPSHOT) {
+            out.println("Run your Raft live, and break it: " + commandLine.apply("cluster"));
+            out.println("Search for bugs with new runs:    " + commandLine.apply("jepsen"));
+        } else {
+            out.println("Next: chapter " + (stages.getLast().number() + 1) + " of the book.");
+        }
+        return true;
+    }
+
+    /** Like {@link #check}, with random runs from number {@code seed} on, at least one, until one fails or the time is over. */
+    boolean search(
+            List<Stage> stages, long seed, Duration time, Consumer<String> browser, UnaryOperator<String> commandLine)
+            throws IOException {
+        out.println("Searching for " + time.toSeconds() + " s, from seed " + seed + ". For longer, add --within 10m.");
+        return passes(
+                judge -> {
+                    long begun = System.nanoTime();
+                    for (long runs = 1; ; runs++) {
+                        long number = seed + runs - 1;
+                        Outcome outcome = judge.play(stages.get(new SplittableRandom(number).nextInt(stages.size()))
+                                .randomRun(number));
+                        Duration spent = Duration.ofNanos(System.nanoTime() - begun);
+                        if (outcome.violation().isPresent()) {
+                            out.println("Seed " + number + " fails.");
+                            return Optional.of(outcome);
+                        } else if (spent.compareTo(time) >= 0) {
+                            out.println("Passed: none of " + runs + " runs has broken a rule.");
+                            return Optional.empty();
+                        } else if (runs % RUNS_PER_LINE == 0) {
+                            out.println("✓ " + runs + " runs in " + spent.toSeconds() + " s");
+                        }
+                    }
+                },
+                browser,
+                commandLine);
+    }
+
+    private boolean passes(
+            Function<StageJudge, Optional<Outcome>> firstFailure,
+            Consumer<String> browser,
+            UnaryOperator<String> commandLine)
+            throws IOException {
         Files.deleteIfExists(project.resultPath(FAILURE_PAGE));
         try (var program = new Program(project.language(), sources);
                 var judge = new StageJudge(program)) {
@@ -62,9 +119,9 @@ final class RaftExercise {
                 return false;
             }
             Files.deleteIfExists(project.resultPath(FAILURE_SCRIPT));
-            Optional<Outcome> failed = judge.check(stages, stage -> out.println("✓ " + stage));
+            Files.deleteIfExists(project.resultPath(HINT));
+            Optional<Outcome> failed = firstFailure.apply(judge);
             if (failed.isEmpty()) {
-                out.println("Passed: no run of these stages has broken a rule.");
                 return true;
             }
             Stage stage = failed.get().script().stage();
@@ -76,16 +133,41 @@ final class RaftExercise {
                 out.println(
                         "This failure does not repeat. Look for global state, threads, the system's clock, or random numbers that are not the node's.");
             }
+            PaperRule rule = shown.violation().orElseThrow().rule();
             project.writeResult(FAILURE_SCRIPT, shown.script().toString());
+            project.writeResult(HINT, rule.sentence() + "\nHint: " + rule.hint() + "\n");
             // Any change of leaders can run into Figure 8.
-            boolean isFigure8 = shown.violation().orElseThrow().rule() == PaperRule.FIGURE_8;
-            Path page = project.path().resolve((isFigure8 ? Stage.FIGURE_8 : stage).page());
+            Path page = project.path().resolve((rule == PaperRule.FIGURE_8 ? Stage.FIGURE_8 : stage).page());
             if (Files.exists(page)) {
                 out.println("Read " + page);
             }
-            out.println("Replay it in a debugger: " + debugCommand);
+            out.println("Get a hint: " + commandLine.apply("hint"));
+            out.println("Replay it in a debugger: " + commandLine.apply("debug"));
             show(shown, FAILURE_PAGE, browser);
             return false;
+        }
+    }
+
+    /** Prints a hint for the rule that was broken last. */
+    void hint() throws IOException {
+        if (!Files.exists(project.resultPath(HINT))) {
+            throw new Unusable("a hint is about a broken rule; run 'check' first");
+        }
+        Files.readAllLines(project.resultPath(HINT)).forEach(out::println);
+    }
+
+    /** Serves the live page until the thread is interrupted. Returns only if the program does not compile. */
+    void cluster(Consumer<String> browser) throws IOException, InterruptedException {
+        try (var program = new Program(project.language(), sources)) {
+            if (compiles(program)) {
+                try (var server = new LiveServer(program)) {
+                    out.println("Three processes run your Raft: " + server.address());
+                    out.println(
+                            "Put a value, isolate the leader, and get the value from the next one. Ctrl-C ends it.");
+                    browser.accept(server.address());
+                    server.runClock();
+                }
+            }
         }
     }
 
@@ -217,6 +299,7 @@ final class RaftExercise {
             out.println("✗ Your code does not compile:");
             program.errors().stream().limit(SHOWN_LINES).forEach(this::quote);
         }
+        program.warnings().forEach(warning -> out.println("! " + VerdictText.printable(warning)));
         return program.errors().isEmpty();
     }
 
@@ -231,6 +314,7 @@ final class RaftExercise {
         quote(violation.rule().sentence());
         quote("At step " + violation.step() + " of the run " + outcome.script().name() + ", with "
                 + outcome.script().servers() + " servers.");
+        outcome.harm().ifPresent(harm -> quote("Why it matters: " + harm));
         List<String> printed = outcome.printed();
         if (!printed.isEmpty()) {
             out.println();

@@ -55,10 +55,6 @@ record Workspace(Path directory, Optional<Folder> here, Optional<RaftProject> ra
      * @throws Unusable if it has not been started
      */
     Folder started(@Nullable String name) throws IOException {
-        if (raftIfMeant(name).isPresent()) {
-            throw new Unusable(
-                    "the exercise raft has only the commands check, debug, play and grade; see its README.md");
-        }
         Optional<Folder> folder =
                 name != null ? Optional.of(folderOf(Course.named(name))) : here.isPresent() ? here : latest();
         return folder.filter(Folder::exists).orElseThrow(() -> notStarted(name));

@@ -18,6 +18,9 @@ public record RaftProject(Path path, Language language) {
     public static final String NAME = "raft";
     public static final String TITLE = "All of Raft from an empty file, in Java, Go or Python";
 
+    private static final String BOOK = "../../docs/book";
+    private static final String TASK = "## Write it";
+
     /** The project in this directory, if it has a node library. */
     public static Optional<RaftProject> at(Path directory) {
         return Stream.of(Language.values())
@@ -31,16 +34,26 @@ public record RaftProject(Path path, Language language) {
     /**
      * Writes the project.
      *
-     * @param pages the names of the stages' pages
+     * @param pages the chapters of the book, by the names of the pages that get their tasks
      * @param home the directory of raft-kv
      * @throws Unusable if the directory exists and is not empty
      */
-    public void create(List<String> pages, Path home) throws IOException {
+    public void create(Map<String, String> pages, Path home) throws IOException {
         var files = new TreeMap<String, String>();
-        Stream.of(pages, language.library(), List.of("README.md", language.mainFile()))
+        Stream.of(language.library(), List.of("README.md", language.mainFile()))
                 .flatMap(List::stream)
                 .forEach(name -> files.put(name, Template.resource("raft/" + name)));
+        String book = home.resolve("raft-core/docs/book").toUri().toString().replaceFirst("/$", "");
+        pages.forEach((page, chapter) -> files.put(page, taskOf(chapter)));
+        files.replaceAll((name, text) -> text.replace(BOOK, book).replace("../../exercises/raft/", ""));
         Folder.write(path, files, home);
+    }
+
+    private static String taskOf(String chapter) {
+        String text = Template.resource("book/" + chapter);
+        String task = text.substring(text.indexOf(TASK) + TASK.length(), text.indexOf("## Read it"));
+        return text.lines().findFirst().orElseThrow() + "\n\nThis is the task of [its chapter](" + BOOK + "/" + chapter
+                + "), which explains the rules." + task.stripTrailing() + "\n";
     }
 
     /** The texts of the source files by their names, with the library. */

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Clients {
 
     private static final int LONG_LIVED_CLIENTS = 3;
+    private static final int SHOWN_REQUESTS = 6;
     private static final String MISSING = "error 20";
 
     /** A request. No two have the same {@code value}, so a value that is read names its writer. */
@@ -46,6 +47,21 @@ final class Clients {
         int copies;
         int answers;
 
+        /** The first result that its client got, right or wrong, and the value that this shows the key to have had, or -1. */
+        @Nullable
+        String heard;
+
+        int seenValue = -1;
+        boolean isRefused;
+
+        /** Positions in the order of all that clients send and hear. */
+        int sentAt;
+
+        int heardAt = Integer.MAX_VALUE;
+
+        /** How a person has typed it on the live page; otherwise empty. */
+        String label = "";
+
         Request(String client, int serial, String type, int key, int expected, int value) {
             this.client = client;
             this.serial = serial;
@@ -65,6 +81,9 @@ final class Clients {
         }
 
         String command() {
+            if (!label.isEmpty()) {
+                return label;
+            }
             return switch (type) {
                 case "write" -> "k" + key + "=" + value;
                 case "cas" -> "k" + key + ":" + expected + "→" + value;
@@ -96,6 +115,7 @@ final class Clients {
     private final Map<String, Request> latest = new LinkedHashMap<>();
     private final Map<Integer, Register> registers = new HashMap<>();
     private int applied;
+    private int events;
 
     /** Without {@code haveSessions}, each request comes from a new client. */
     Clients(LogRules logs, boolean haveSessions) {
@@ -115,6 +135,7 @@ final class Clients {
                 key,
                 Math.max(1, register(key).versions.getLast()),
                 requests.size() + 1);
+        request.sentAt = ++events;
         request.oldestVersion = register(key).told;
         requests.put(Entry.id(request.client, request.serial), request);
         latest.remove(request.client);
@@ -176,26 +197,59 @@ final class Clients {
         request.version = register.versions.size() - 1;
     }
 
-    /** Checks an answer, and returns it in words. */
-    String answered(Server server, String client, Fields answer) {
+    /** The latest requests and their results, for the page. */
+    List<String> summary() {
+        return requests.values().stream()
+                .skip(Math.max(0, requests.size() - SHOWN_REQUESTS))
+                .map(request -> request + " → "
+                        + (request.heard == null ? "waiting" : request.heard.replace(MISSING, "no such key")))
+                .toList();
+    }
+
+    /** Notes an answer without judging it, and returns it in words. */
+    String heard(Server server, String client, Map<?, ?> body) {
+        var answer = new Fields(server, "answered " + client, body);
+        String result = inWords(answer);
+        Request request = requireNonNull(latest.get(client));
+        request.isRefused |= result.equals("error 11");
+        if (isResultOf(request, answer) && request.heard == null) {
+            request.heard = result;
+            request.heardAt = ++events;
+            request.seenValue = switch (answer.text("type")) {
+                case "read_ok" -> answer.number("value");
+                case "error" -> result.equals(MISSING) ? 0 : -1;
+                default -> request.value;
+            };
+        }
+        return client + " gets " + result;
+    }
+
+    void check(Server server, String client, Map<?, ?> body) {
+        var answer = new Fields(server, "answered " + client, body);
+        Request request = requireNonNull(latest.get(client));
+        if (isResultOf(request, answer)) {
+            applyCommitted();
+            int version = request.type.equals("read")
+                    ? checkRead(server, request, inWords(answer))
+                    : checkUpdate(server, request, inWords(answer));
+            register(request.key).told = Math.max(register(request.key).told, version);
+            request.answers++;
+        }
+    }
+
+    private static String inWords(Fields answer) {
         String type = answer.text("type");
-        String result = switch (type) {
+        return switch (type) {
             case "error" -> "error " + answer.number("code");
             case "read_ok" -> "the value " + answer.number("value");
             case "write_ok", "cas_ok" -> type;
             default -> throw answer.wrong("type", "read_ok, write_ok, cas_ok or error");
         };
-        Request request = requireNonNull(latest.get(client));
-        boolean isResult = !type.equals("error") || result.matches("error 2[02]");
-        if (isResult && answer.number("in_reply_to") == request.serial) {
-            applyCommitted();
-            int version = request.type.equals("read")
-                    ? checkRead(server, request, result)
-                    : checkUpdate(server, request, result);
-            register(request.key).told = Math.max(register(request.key).told, version);
-            request.answers++;
-        }
-        return client + " gets " + result;
+    }
+
+    private static boolean isResultOf(Request request, Fields answer) {
+        return (!answer.text("type").equals("error") || inWords(answer).matches("error 2[02]"))
+                && answer.number("in_reply_to") == request.serial;
     }
 
     private int checkUpdate(Server server, Request request, String result) {
@@ -263,7 +317,14 @@ final class Clients {
                     versions.get(request.oldestVersion));
         }
         throw APPLY.brokenBy(
-                server, "%s, but the committed log gives %s%s", how, versions.getLast(), afterSnapshot(server));
+                server,
+                "%s, but the committed log gives %s%s%s",
+                how,
+                versions.getLast(),
+                afterSnapshot(server),
+                result.equals(MISSING) && server.snapshotIndex > 0
+                        ? "; remember that JSON turns integer keys into strings"
+                        : "");
     }
 
     private static String afterSnapshot(Server server) {

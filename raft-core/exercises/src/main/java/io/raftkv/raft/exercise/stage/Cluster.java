@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 final class Cluster {
 
     private static final int MAX_STEPS = 200_000;
-    private static final int MAX_ENTRIES = 1_000;
+    static final int MAX_ENTRIES = 1_000;
+
+    /** No correct timer sends messages in so many consecutive milliseconds. */
+    private static final int MAX_HASTY_TIMERS = 60;
 
     /** If a server breaks one of these only after a restart, it has not restored its state. */
     private static final Set<PaperRule> NEED_MEMORY = EnumSet.of(
@@ -63,6 +66,11 @@ final class Cluster {
     private final Processes processes;
     private final boolean tracesLines;
     private int steps;
+    private int lastAllowedStep = MAX_STEPS;
+    private boolean isJudging = true;
+
+    /** What was sent in the step that broke a rule. */
+    private List<Packet> unsent = List.of();
 
     Cluster(Script script, Processes processes, boolean tracesLines) {
         this.script = script;
@@ -79,6 +87,19 @@ final class Cluster {
 
     int steps() {
         return steps;
+    }
+
+    /** For a run without an end. */
+    void allowMoreSteps() {
+        lastAllowedStep = steps + MAX_STEPS;
+    }
+
+    /** From now on, only a crash or a malformed message is a violation. Returns the packets of the step that broke a rule. */
+    List<Packet> stopJudging() {
+        isJudging = false;
+        List<Packet> packets = unsent;
+        unsent = List.of();
+        return packets;
     }
 
     boolean hasWon(Server server) {
@@ -150,7 +171,7 @@ final class Cluster {
         server.lastStep = ++steps;
         var step = new Journal.Step(server, now, input, received, event);
         try {
-            if (steps > MAX_STEPS || server.log.lastIndex() > MAX_ENTRIES) {
+            if (steps > lastAllowedStep || server.log.lastIndex() > MAX_ENTRIES) {
                 throw RUNS.brokenBy(
                         server,
                         "and its peers never come to rest: %d steps and %d entries in %d ms",
@@ -161,18 +182,78 @@ final class Cluster {
             var reaction = processes.step(server, step.input(Map.of()));
             server.nextTimer = reaction.answer().fields().get("next_timer") instanceof Long due ? due : -1;
             step.ran = reaction.answer().fields().get("ran") instanceof List<?> lines ? lines : List.of();
-            check(step, reaction.sent());
+            follow(step, reaction.sent());
         } catch (Violation violation) {
             throw server.hasJustRestarted && NEED_MEMORY.contains(violation.rule())
                     ? new Violation(RESTART, server.name, steps, "after its restart, " + violation.text())
                     : violation;
         } finally {
-            journal.add(step);
+            step.printed = tracesLines ? processes.newlyPrintedBy(server.name) : List.of();
+            journal.add(step, tracesLines ? clients.summary() : List.of());
         }
-        // Go visits a map of peers in another order each time.
-        return step.sent.stream()
-                .sorted(Comparator.comparing(packet -> packet.to().name))
-                .toList();
+        return step.sentInOrder();
+    }
+
+    private void follow(Journal.Step step, List<SteppedNode.Message> output) {
+        if (!isJudging) {
+            observe(step, output);
+            return;
+        }
+        try {
+            check(step, output);
+        } catch (Violation violation) {
+            try {
+                observe(step, output); // so that the page shows the whole step
+            } catch (Violation alsoMalformed) {
+                throw violation;
+            }
+            unsent = step.sentInOrder();
+            throw violation;
+        }
+    }
+
+    private void observe(Journal.Step step, List<SteppedNode.Message> output) {
+        step.sent.clear();
+        step.answers.clear();
+        for (var message : output) {
+            if (message.peer().equals("judge")) {
+                Fields state = stateIn(step, message.body().fields());
+                Observation.saved(step.server, state);
+                step.server.state = state.values();
+            } else if (clients.has(message.peer())) {
+                step.answers.add(clients.heard(
+                        step.server, message.peer(), message.body().fields()));
+                Observation.answered(step.server, message.peer(), clients);
+            } else {
+                Packet packet = send(step, message.peer(), message.body().fields());
+                if (packet.kind() != Packet.Kind.OTHER) {
+                    Observation.sent(packet, step.answeredBy(packet));
+                }
+            }
+        }
+    }
+
+    private static Fields stateIn(Journal.Step step, Map<?, ?> body) {
+        return new Fields(step.server, "saved its state", body).object("state");
+    }
+
+    private Packet send(Journal.Step step, String to, Map<?, ?> body) {
+        Server peer = servers.stream()
+                .filter(other -> other.name.equals(to))
+                .findAny()
+                .orElseThrow(() -> FORMAT.brokenBy(
+                        step.server, "sent a message to \"%s\", which is neither a server nor a client", to));
+        step.sent.add(Packet.of(step.server, peer, body));
+        return step.sent.getLast();
+    }
+
+    private void checkPace(Server server) {
+        server.hastyTimers = now == server.lastTimerAt + 1 ? server.hastyTimers + 1 : 0;
+        server.lastTimerAt = now;
+        if (server.hastyTimers > MAX_HASTY_TIMERS) {
+            throw PaperRule.MILLISECONDS.brokenBy(
+                    server, "has a timer that sends messages every millisecond, as if its delay were in seconds");
+        }
     }
 
     private void check(Journal.Step step, List<SteppedNode.Message> output) {
@@ -190,6 +271,9 @@ final class Cluster {
                         checkOutput(step, message.peer(), message.body().fields(), before));
         step.sent.forEach(elections::requireSaved);
         step.sent.stream().filter(Packet::isRequest).forEach(logs::requested);
+        if (step.isTimer() && !step.sent.isEmpty()) {
+            checkPace(server);
+        }
         if (step.isTimer() && server.electionTerm != electionTerm) {
             elections.timedOut(server, now);
         }
@@ -204,21 +288,16 @@ final class Cluster {
     private void checkOutput(Journal.Step step, String to, Map<?, ?> body, Log before) {
         Server server = step.server;
         if (to.equals("judge")) {
-            Fields state = new Fields(server, "saved its state", body).object("state");
+            Fields state = stateIn(step, body);
             elections.saved(server, state.number("currentTerm"), state.text("votedFor"));
             logs.saved(server, state, step.received);
             server.state = state.values();
         } else if (clients.has(to)) {
-            step.answers.add(clients.answered(server, to, new Fields(server, "answered " + to, body)));
+            step.answers.add(clients.heard(server, to, body));
+            clients.check(server, to, body);
         } else {
-            Server peer = servers.stream()
-                    .filter(other -> other.name.equals(to))
-                    .findAny()
-                    .orElseThrow(() -> FORMAT.brokenBy(
-                            server, "sent a message to \"%s\", which is neither a server nor a client", to));
-            Packet packet = Packet.of(server, peer, body);
-            Packet request = step.received != null && packet.answers(step.received) ? step.received : null;
-            step.sent.add(packet);
+            Packet packet = send(step, to, body);
+            Packet request = step.answeredBy(packet);
             if (packet.kind() != Packet.Kind.OTHER) {
                 elections.sent(packet, request, now);
             }

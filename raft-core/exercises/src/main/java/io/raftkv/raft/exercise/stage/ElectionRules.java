@@ -181,7 +181,10 @@ final class ElectionRules {
 
     /** The server's timer has made it start an election. */
     void timedOut(Server server, long now) {
-        if (!server.timerResetCause.isEmpty() && now - server.timerResetAt < TOO_SOON_MILLIS) {
+        if (server.nextTimer == now + 1 && now - server.timerResetAt == 1 && !server.timerResetCause.isEmpty()) {
+            throw PaperRule.MILLISECONDS.brokenBy(
+                    server, "has an election timeout of 1 ms, as if its delay were in seconds");
+        } else if (!server.timerResetCause.isEmpty() && now - server.timerResetAt < TOO_SOON_MILLIS) {
             throw ELECTION_TIMER
                     .brokenBy(
                             server,

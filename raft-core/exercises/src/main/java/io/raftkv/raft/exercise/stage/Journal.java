@@ -5,6 +5,7 @@ import io.raftkv.jepsen.node.Body;
 import io.raftkv.jepsen.node.SteppedNode;
 import io.raftkv.raft.node.Recording;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,8 @@ final class Journal {
         /** The lines of source that ran, each as "file:line". */
         List<?> ran = List.of();
 
+        List<String> printed = List.of();
+
         private final int number;
         private final long now;
         private final SteppedNode.@Nullable Message message;
@@ -41,6 +44,19 @@ final class Journal {
             this.message = message;
             this.received = received;
             this.event = event;
+        }
+
+        /** Go visits a map of peers in another order each time. */
+        List<Packet> sentInOrder() {
+            return sent.stream()
+                    .sorted(Comparator.comparing(packet -> packet.to().name))
+                    .toList();
+        }
+
+        /** The request of this step, if the packet is the reply to it. */
+        @Nullable
+        Packet answeredBy(Packet packet) {
+            return received != null && packet.answers(received) ? received : null;
         }
 
         boolean isTimer() {
@@ -59,18 +75,33 @@ final class Journal {
     private record Remark(Map<String, Object> fields) implements Line {}
 
     /** A step with the state after it. */
-    private record Taken(Step step, String role, int term, String votedFor, int commitIndex, int snapshot, Log log)
+    private record Taken(
+            Step step,
+            String role,
+            int term,
+            String votedFor,
+            int commitIndex,
+            int snapshot,
+            Log log,
+            List<String> clients)
             implements Line {}
 
     private final List<Line> lines = new ArrayList<>();
 
-    void add(Step step) {
+    void add(Step step, List<String> clients) {
         Server server = step.server;
         String role = server.leads() || step.sent.stream().anyMatch(Packet::isFromLeader)
                 ? "leader"
                 : server.electionTerm == server.term && !server.trustsLeader ? "candidate" : "follower";
         lines.add(new Taken(
-                step, role, server.term, server.votedFor, server.commitIndex, server.snapshotIndex, server.log));
+                step,
+                role,
+                server.term,
+                server.votedFor,
+                server.commitIndex,
+                server.snapshotIndex,
+                server.log,
+                clients));
     }
 
     void say(long now, String text) {
@@ -125,6 +156,21 @@ final class Journal {
                         "introduction",
                         "The logs and votes are those that the servers have saved. Roles and terms follow from their messages."
                                 + " The commit index of a follower is the one that it should have; the judge cannot see its own."));
+        all.addAll(lines(clients, source, violation));
+        Harm.in(clients.all()).ifPresent(harm -> all.add(Map.of("broken", "A promise to a client is broken: " + harm)));
+        return all.stream().map(line -> PlainJson.write(line) + "\n").collect(Collectors.joining());
+    }
+
+    /** Removes what has happened so far, and returns it as lines of a recording. */
+    List<Map<String, ?>> take(Clients clients, SourceLines source, Optional<Violation> violation) {
+        var taken = lines(clients, source, violation);
+        lines.clear();
+        return taken;
+    }
+
+    private List<Map<String, ?>> lines(Clients clients, SourceLines source, Optional<Violation> violation) {
+        var all = new ArrayList<Map<String, ?>>();
+        List<String> shownClients = List.of();
         for (Line line : lines) {
             switch (line) {
                 case Remark remark -> all.add(remark.fields());
@@ -132,6 +178,13 @@ final class Journal {
                     Step step = taken.step();
                     var about = new HashMap<String, Object>(
                             Map.of("place", "step " + step.number, "ran", source.methods(step.ran)));
+                    if (!step.printed.isEmpty()) {
+                        about.put("printed", step.printed);
+                    }
+                    if (!taken.clients().equals(shownClients)) {
+                        shownClients = taken.clients();
+                        about.put("clients", shownClients);
+                    }
                     violation
                             .filter(broken -> broken.step() == step.number)
                             .ifPresent(broken -> about.put(
@@ -141,7 +194,7 @@ final class Journal {
                 }
             }
         }
-        return all.stream().map(line -> PlainJson.write(line) + "\n").collect(Collectors.joining());
+        return all;
     }
 
     private static Map<String, Object> fields(Taken taken, Clients clients) {

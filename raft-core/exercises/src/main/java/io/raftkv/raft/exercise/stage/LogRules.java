@@ -65,6 +65,7 @@ final class LogRules {
 
     /** The server treats its log as committed up to an index. {@code how} says what it did that shows it. */
     void commits(Server server, int index, String how) {
+        server.commitIndex = Math.max(server.commitIndex, index);
         Log log = server.log;
         if (index > log.commonWith(committed)) {
             long copies = servers.stream()
@@ -97,7 +98,6 @@ final class LogRules {
             }
             committed = log.upTo(index); // P 5.4.2 allows it for an entry that every server stores
         }
-        server.commitIndex = Math.max(server.commitIndex, index);
     }
 
     /** {@code cause} is the message that the server has received in this step, if any. */

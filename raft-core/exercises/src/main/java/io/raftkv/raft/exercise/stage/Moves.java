@@ -1,8 +1,14 @@
 package io.raftkv.raft.exercise.stage;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Plays the moves of a {@link Script}. A move says what to achieve, not which messages to expect, and does nothing if it is
@@ -14,9 +20,13 @@ import java.util.List;
  * timeout A            A's timers fire until it sends something
  * elect A              A campaigns until it leads; its first AppendEntries stay under way
  * sync A               two rounds of heartbeats, with all messages that they cause
- * deliver A B          what is under way from A to B arrives
+ * exchange             all that is under way arrives, and all that it causes, while time stands still
+ * deliver A B [TYPE]   what is under way from A to B arrives
  * empty A B            the same for AppendEntries, but without their entries, and the replies are lost
- * late A B [TYPE]      earlier messages from A to B arrive, or arrive again
+ * late A B [TYPE]      earlier messages from A to B arrive, or arrive again, the newest first; with replay, the oldest
+ * shuffle SEED         earlier messages of every link and type arrive, in a random order
+ * each-leader          each server is elected in turn, and shows its state machine to clients
+ * each-majority        each smallest majority in turn must commit without the others
  * drop                 all that is under way is lost
  * partition 12 34      cuts these groups off from each other and from the rest; heal ends that
  * crash A, restart A
@@ -31,6 +41,7 @@ final class Moves {
 
     private static final int MAX_ELECTIONS = 4;
     private static final int MAX_LATE = 24;
+    private static final int SHUFFLED_PER_SORT = 2;
 
     private final Cluster cluster;
     private final Network network;
@@ -44,7 +55,20 @@ final class Moves {
 
     void playAll() {
         cluster.servers.forEach(server -> network.send(cluster.start(server)));
-        cluster.script.moves().forEach(move -> play(move.split(" ", -1)));
+        cluster.script.judged().forEach(this::play);
+    }
+
+    /** Continues after a {@link Violation}, which has ended its move. */
+    void goOn() {
+        network.send(cluster.stopJudging());
+    }
+
+    Network network() {
+        return network;
+    }
+
+    void play(String move) {
+        play(move.split(" ", -1));
     }
 
     private void play(String[] words) {
@@ -52,10 +76,18 @@ final class Moves {
             case "timeout" -> timeOut(server(words[1]));
             case "elect" -> elect(server(words[1]));
             case "sync" -> sync(server(words[1]));
-            case "deliver" ->
-                network.take(Network.link(server(words[1]), server(words[2]))).forEach(network::deliver);
+            case "exchange" -> network.exchange(() -> false);
+            case "deliver" -> network.take(named(words)).forEach(network::deliver);
             case "empty" -> deliverEmpty(server(words[1]), server(words[2]));
-            case "late" -> deliverLate(server(words[1]), server(words[2]), words.length > 3 ? words[3] : "");
+            case "late" -> deliverLate(latest(named(words)));
+            case "replay" -> deliverLate(latest(named(words)).reversed());
+            case "shuffle" -> shuffle(new Random(Integer.parseInt(words[1])));
+            case "each-leader" ->
+                cluster.servers.forEach(server -> {
+                    elect(server);
+                    progress.expect("expect-reads");
+                });
+            case "each-majority" -> eachMajority();
             case "drop" -> network.take(packet -> true);
             case "partition", "heal" -> partition(List.of(words).subList(1, words.length));
             case "crash" -> crash(server(words[1]));
@@ -139,15 +171,54 @@ final class Moves {
         }
     }
 
-    private void deliverLate(Server from, Server to, String type) {
-        List<Packet> old = network.history(from, to).stream()
-                .filter(packet -> type.isEmpty() || packet.kind() == Packet.Kind.of(type))
-                .toList();
-        if (!old.isEmpty() && from.reaches(to)) {
-            cluster.journal.say(
-                    cluster.now, "Earlier messages from " + from + " to " + to + " arrive late, or a second time.");
-            old.reversed().stream().limit(MAX_LATE).forEach(network::deliver);
+    /** The messages that the words "MOVE A B [TYPE]" mean. */
+    private Predicate<Packet> named(String[] words) {
+        return Network.link(server(words[1]), server(words[2]))
+                .and(packet -> words.length <= 3 || packet.kind() == Packet.Kind.of(words[3]));
+    }
+
+    private List<Packet> latest(Predicate<Packet> which) {
+        return network.history(which).reversed().stream().limit(MAX_LATE).toList();
+    }
+
+    private void deliverLate(List<Packet> old) {
+        if (old.stream().anyMatch(packet -> packet.from().reaches(packet.to()))) {
+            cluster.journal.say(cluster.now, "Earlier messages arrive late, or a second time.");
+            old.forEach(network::deliver);
         }
+    }
+
+    /** Takes equally many of each sort, because heartbeats would crowd out snapshots and refusals. */
+    private void shuffle(Random random) {
+        var old = new ArrayList<>(network.history(packet -> true));
+        Collections.shuffle(old, random);
+        var taken = new HashMap<String, Integer>();
+        old.removeIf(packet -> taken.merge(
+                        packet.from() + " " + packet.to() + packet.type()
+                                + packet.fields().get("success"),
+                        1,
+                        Integer::sum)
+                > SHUFFLED_PER_SORT);
+        Collections.shuffle(old, random);
+        deliverLate(old);
+    }
+
+    /** Those with the leader come first, because a new leader would forget what is wrong about a follower. */
+    private void eachMajority() {
+        int size = cluster.servers.size();
+        int leader = 1 << cluster.servers.indexOf(server("L"));
+        IntStream.range(0, 1 << size)
+                .filter(members -> Integer.bitCount(members) == size / 2 + 1)
+                .boxed()
+                .sorted(Comparator.comparing(members -> (members & leader) == 0))
+                .forEach(members -> {
+                    partition(List.of(IntStream.range(0, size)
+                            .filter(i -> (members & (1 << i)) != 0)
+                            .mapToObj(i -> String.valueOf(i + 1))
+                            .collect(Collectors.joining())));
+                    progress.expect("expect-write");
+                });
+        partition(List.of());
     }
 
     private void partition(List<String> groups) {
@@ -173,7 +244,7 @@ final class Moves {
         network.send(cluster.start(server));
     }
 
-    private void ask(Server server, Clients.Request request) {
+    void ask(Server server, Clients.Request request) {
         if (server.isUp) {
             network.send(cluster.ask(server, request));
         }

@@ -71,9 +71,13 @@ final class Network {
         return taken;
     }
 
-    /** The different packets that were ever sent on a link, the oldest first. */
-    List<Packet> history(Server from, Server to) {
-        return history.stream().filter(link(from, to)).toList();
+    /** The different packets that were ever sent, the oldest first. */
+    List<Packet> history(Predicate<Packet> which) {
+        return history.stream().filter(which).toList();
+    }
+
+    void forgetHistory() {
+        history.clear();
     }
 
     static Predicate<Packet> link(Server from, Server to) {

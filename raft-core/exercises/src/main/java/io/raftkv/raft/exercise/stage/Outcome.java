@@ -11,6 +11,7 @@ public final class Outcome {
     private final Cluster cluster;
     private final @Nullable Violation violation;
     private final List<String> printed;
+    private boolean hasCrashedLater;
 
     private Outcome(Cluster cluster, @Nullable Violation violation, List<String> printed) {
         this.cluster = cluster;
@@ -20,12 +21,45 @@ public final class Outcome {
 
     static Outcome of(Script script, Processes processes, boolean tracesLines) {
         var cluster = new Cluster(script, processes, tracesLines);
+        var moves = new Moves(cluster);
         try {
-            new Moves(cluster).playAll();
+            moves.playAll();
             return new Outcome(cluster, null, List.of());
         } catch (Violation violation) {
-            return new Outcome(cluster, violation, processes.printedBy(violation.server()));
+            var outcome = new Outcome(cluster, violation, processes.printedBy(violation.server()));
+            if (violation.rule().protectsLaterAnswers()
+                    && !script.continuation().isEmpty()) {
+                outcome.goOn(moves);
+            }
+            return outcome;
         }
+    }
+
+    private void goOn(Moves moves) {
+        try {
+            moves.goOn();
+            script().continuation().forEach(moves::play);
+        } catch (Violation crash) {
+            hasCrashedLater = true;
+        }
+    }
+
+    /** The wrong answer that a client got because of the violation, as a sentence. */
+    public Optional<String> harm() {
+        return Harm.in(cluster.clients.all());
+    }
+
+    /** Whether a process must start again. */
+    boolean hasCrashed() {
+        return hasCrashedLater || breaks(PaperRule.RUNS);
+    }
+
+    /** Whether two servers end with different entries at one index. */
+    boolean hasConflict() {
+        return cluster.servers.stream()
+                .anyMatch(one -> cluster.servers.stream()
+                        .anyMatch(other ->
+                                one.log.commonWith(other.log) < Math.min(one.log.lastIndex(), other.log.lastIndex())));
     }
 
     public Script script() {

@@ -1,5 +1,6 @@
 package io.raftkv.raft.exercise.stage;
 
+import io.raftkv.raft.exercise.course.Template;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public enum PaperRule {
             "Figure 13",
             "a follower saves a newer snapshot, ignores an older one, and keeps the later entries exactly if its log matches"),
     FIGURE_3("Figure 3", "the five guarantees hold after each step"),
+    MILLISECONDS("", "the delay of a timer is in milliseconds, such as 150 to 300 for an election"),
     FORMAT("", "messages and the durable state have the fields that README.md lists"),
     RUNS("", "a server finishes each step, whatever message arrives");
 
@@ -69,6 +71,34 @@ public enum PaperRule {
     public String sentence() {
         String place = source.isEmpty() ? "" : " (" + (source.startsWith("Figure") ? "" : "section ") + source + ")";
         return "Rule" + place + ": " + text + ".";
+    }
+
+    /** Where to look in one's code. */
+    public String hint() {
+        return Template.resource("raft/hints.txt")
+                .lines()
+                .filter(line -> line.startsWith(name() + " "))
+                .map(line -> line.substring(name().length() + 1))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Whether breaking it can lead to a wrong answer later. The other rules are about progress, or about the answer itself. */
+    boolean protectsLaterAnswers() {
+        return switch (this) {
+            case GRANT_VOTE,
+                    ELECTION_TIMER,
+                    LEADER_IS_ELECTED,
+                    HEARTBEATS,
+                    REPLICATION,
+                    APPLY,
+                    EXACTLY_ONCE,
+                    FRESH_READ,
+                    MILLISECONDS,
+                    FORMAT,
+                    RUNS -> false;
+            default -> true;
+        };
     }
 
     /** {@code what} is a format for the words that follow the server's name. */

@@ -11,9 +11,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The processes of a student's program, one for each server. They serve many runs, because {@code init} starts a server anew. */
 final class Processes implements AutoCloseable {
@@ -21,6 +28,15 @@ final class Processes implements AutoCloseable {
     /** For one step, in real time. It covers the start of a process on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("raftkv.jepsen.patience", 20));
 
+    /** A step that computes for so long is in an endless loop, however busy the machine is. */
+    private static final Duration MAX_CPU = TIMEOUT.dividedBy(5);
+
+    /** A place in a stack trace of Java, Go or Python. */
+    private static final Pattern PLACE = Pattern.compile("[(/]([\\w-]++\\.(?:java|go|py))(?::|\", line )(\\d+)");
+
+    private static final int POLLS_FOR_STACK = 50;
+    private static final int MAX_LINES_PER_STEP = 20;
+    private static final int MAX_LINE_LENGTH = 300;
     private static final long POLL_NANOS = 100_000_000;
     private static final long MAX_PRINTED_BYTES = 256 << 20;
     private static final int KEPT_BYTES = 1 << 20;
@@ -28,9 +44,13 @@ final class Processes implements AutoCloseable {
     private final List<String> command;
     private final TempDirectory temp = TempDirectory.open("raft-servers-");
     private final Map<String, SteppedNode> running = new ConcurrentHashMap<>();
+    private final Set<String> ownFiles;
+    private final Map<String, Long> shownBytes = new HashMap<>();
     private boolean hasHung;
 
-    Processes(List<String> command) {
+    /** @param ownFiles the names of the student's source files */
+    Processes(List<String> command, Set<String> ownFiles) {
+        this.ownFiles = ownFiles;
         this.command = command;
         temp.atEnd(() -> running.values().forEach(SteppedNode::close));
     }
@@ -42,6 +62,7 @@ final class Processes implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        shownBytes.remove(server.name);
         running.computeIfAbsent(server.name, name -> {
             var builder = new ProcessBuilder(command)
                     .directory(temp.path().toFile())
@@ -53,12 +74,9 @@ final class Processes implements AutoCloseable {
 
     /** @throws Violation if the process ends, hangs, or prints something that is no message */
     SteppedNode.Reaction step(Server server, String input) {
-        long begun = System.nanoTime();
-        var reaction = requireNonNull(running.get(server.name)).step(input, () -> {
-            long waited = System.nanoTime() - begun;
-            return waited > TIMEOUT.toNanos()
-                    || (waited > POLL_NANOS && logOf(server.name).toFile().length() > MAX_PRINTED_BYTES);
-        });
+        SteppedNode node = requireNonNull(running.get(server.name));
+        var watchdog = new Watchdog(server, node);
+        var reaction = node.step(input, watchdog::isTooLate);
         if (reaction.breach().isEmpty()) {
             return reaction;
         } else if (temp.wasShutDown()) {
@@ -69,7 +87,10 @@ final class Processes implements AutoCloseable {
         hasHung |= breach.isSilent();
         String text = breach.hasEnded()
                 ? server + " crashed" + causeOfCrash(server)
-                : breach.text() + (breach.isSilent() ? "; look for an endless loop, or a call that waits" : "");
+                : breach.text()
+                        + (breach.isSilent()
+                                ? "; look for an endless loop, or a call that waits" + watchdog.place
+                                : "");
         throw new Violation(PaperRule.RUNS, server.name, server.lastStep, text);
     }
 
@@ -86,10 +107,29 @@ final class Processes implements AutoCloseable {
         return hasHung;
     }
 
+    /** Ends a server's process with SIGKILL. {@link #prepare} starts another. */
+    void kill(Server server) {
+        Optional.ofNullable(running.remove(server.name)).ifPresent(SteppedNode::close);
+    }
+
     /** The end of what a server has printed in this run. */
     List<String> printedBy(String server) {
+        return printedBy(server, Math.max(0, logOf(server).toFile().length() - KEPT_BYTES));
+    }
+
+    /** The beginning of what it has printed since the last call. */
+    List<String> newlyPrintedBy(String server) {
+        long from = shownBytes.getOrDefault(server, 0L);
+        shownBytes.put(server, logOf(server).toFile().length());
+        return printedBy(server, from).stream()
+                .limit(MAX_LINES_PER_STEP)
+                .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
+                .toList();
+    }
+
+    private List<String> printedBy(String server, long fromByte) {
         try (var log = Files.newInputStream(logOf(server))) {
-            log.skipNBytes(Math.max(0, Files.size(logOf(server)) - KEPT_BYTES));
+            log.skipNBytes(fromByte);
             return new String(log.readNBytes(KEPT_BYTES), UTF_8).lines().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -103,5 +143,55 @@ final class Processes implements AutoCloseable {
     @Override
     public void close() {
         temp.close();
+    }
+
+    /** Decides when to give up on one step, and then finds the line at which it is. */
+    private final class Watchdog {
+        private final Server server;
+        private final SteppedNode node;
+        private final long begun = System.nanoTime();
+        private @Nullable Duration cpuBefore;
+        private String place = "";
+
+        Watchdog(Server server, SteppedNode node) {
+            this.server = server;
+            this.node = node;
+        }
+
+        boolean isTooLate() {
+            long waited = System.nanoTime() - begun;
+            if (waited < POLL_NANOS) {
+                return false;
+            } else if (logOf(server.name).toFile().length() > MAX_PRINTED_BYTES) {
+                return true;
+            }
+            Duration cpu = node.handle().info().totalCpuDuration().orElse(Duration.ZERO);
+            cpuBefore = Objects.requireNonNullElse(cpuBefore, cpu);
+            boolean isTooLate =
+                    waited > TIMEOUT.toNanos() || cpu.minus(cpuBefore).compareTo(MAX_CPU) > 0;
+            if (isTooLate) {
+                findPlace();
+            }
+            return isTooLate;
+        }
+
+        /** All three runtimes print their stacks on SIGQUIT, the innermost call first. */
+        private void findPlace() {
+            long printed = logOf(server.name).toFile().length();
+            try {
+                new ProcessBuilder("sh", "-c", "kill -QUIT " + node.handle().pid()).start();
+            } catch (IOException noSignals) {
+                return;
+            }
+            for (int poll = 0; poll < POLLS_FOR_STACK && place.isEmpty(); poll++) {
+                LockSupport.parkNanos(POLL_NANOS);
+                place = printedBy(server.name, printed).stream()
+                        .flatMap(line -> PLACE.matcher(line).results())
+                        .filter(found -> ownFiles.contains(found.group(1)))
+                        .map(found -> ", at " + found.group(1) + ":" + found.group(2))
+                        .findFirst()
+                        .orElse("");
+            }
+        }
     }
 }

@@ -11,11 +11,15 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -43,6 +47,7 @@ public final class Program implements AutoCloseable {
             "GOMAXPROCS",
             "1");
 
+    private static final Pattern COMMENT = Pattern.compile("(?m)(#|//|^[ \t]*/?\\*).*");
     private static final int BUILD_MINUTES = 10;
     private static final boolean IS_WINDOWS = File.separatorChar == '\\';
     private static final String PYTHON = IS_WINDOWS ? "python" : "python3";
@@ -51,10 +56,13 @@ public final class Program implements AutoCloseable {
     private final TempDirectory temp;
     private final Path directory;
     private final List<String> errors;
+    private final Map<String, String> ownSources;
 
     /** @throws Unusable if the language's tools are missing */
     public Program(Language language, Map<String, String> sources) throws IOException {
         this.language = language;
+        ownSources = new TreeMap<>(sources);
+        language.library().forEach(ownSources::remove);
         temp = TempDirectory.open("raft-program-");
         directory = temp.path();
         for (var source : sources.entrySet()) {
@@ -75,6 +83,27 @@ public final class Program implements AutoCloseable {
     /** What the compiler has printed if it failed; otherwise empty. */
     public List<String> errors() {
         return errors;
+    }
+
+    /** The texts of the files that the student has written, by their names. */
+    public Map<String, String> ownSources() {
+        return ownSources;
+    }
+
+    /** A sentence for the first line of each file that seems to use real time or threads. Only the runs decide the verdict. */
+    public List<String> warnings() {
+        var warnings = new ArrayList<String>();
+        ownSources.forEach((file, text) -> {
+            String code = COMMENT.matcher(text).replaceAll("");
+            Matcher use = language.realTime().matcher(code);
+            if (use.find()) {
+                long line = (code.substring(0, use.start()) + ".").lines().count();
+                warnings.add(file + ":" + line + " uses " + use.group().strip()
+                        + ", but time is simulated: a thread, timer or clock of"
+                        + " your own does not work. Use the node's timers and its time.");
+            }
+        });
+        return warnings;
     }
 
     /** A line of a compiler or a stack trace, with the names that the files have in the student's folder. */
@@ -134,6 +163,7 @@ public final class Program implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
+                "-XX:+DisplayVMOutputToStderr",
                 "-Xmx128m",
                 "-ea",
                 "-cp",

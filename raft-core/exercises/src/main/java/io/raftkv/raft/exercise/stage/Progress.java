@@ -10,6 +10,7 @@ import static io.raftkv.raft.exercise.stage.PaperRule.SNAPSHOT;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -39,12 +40,13 @@ final class Progress {
             case "expect-leader" -> leader();
             case "expect-stable" -> expectStableLeader();
             case "expect-logs" -> expectLogs();
-            case "expect-commit" -> {
-                expectAnswer(() -> cluster.clients.create("write", 3));
+            case "expect-write" -> expectAnswer(() -> cluster.clients.create("write", 3));
+            case "expect-reads" -> {
                 expectAnswer(() -> cluster.clients.create("read", 1));
                 expectAnswer(() -> cluster.clients.create("read", 2));
-                expectLogs();
             }
+            case "expect-commit" ->
+                List.of("expect-write", "expect-reads", "expect-logs").forEach(this::expect);
             case "expect-answers" -> cluster.clients.latest().forEach(request -> expectAnswer(() -> request));
             case "expect-snapshots" -> expectSnapshots();
             default -> throw new IllegalArgumentException("unknown move " + move);
@@ -96,8 +98,14 @@ final class Progress {
         return Collections.max(cluster.majority(), Comparator.comparingInt(server -> server.term));
     }
 
-    private static String withoutTimer(Server server) {
-        return server.nextTimer < 0 ? "; it has no timer set" : "";
+    private String withoutTimer(Server server) {
+        if (server.nextTimer < 0) {
+            return "; it has no timer set in the node library";
+        }
+        long seconds = (server.nextTimer - cluster.now) / 1000;
+        return seconds > WAIT_MILLIS / 1000
+                ? "; its timer is due in " + seconds + " s, and delays are in milliseconds"
+                : "";
     }
 
     /** Late timers and messages may still depose the first leaders. */
@@ -128,7 +136,7 @@ final class Progress {
         if (!server.isUp || cluster.hasWon(server)) {
             return;
         }
-        Optional<Packet> refused = network.history(sender, server).reversed().stream()
+        Optional<Packet> refused = network.history(Network.link(sender, server)).reversed().stream()
                 .filter(packet -> packet.isRequest() && sender.reaches(server))
                 .filter(packet -> packet.term() < server.term
                         || (packet.term() == server.term

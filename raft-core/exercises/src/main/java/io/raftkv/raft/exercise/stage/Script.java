@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 
 /** A run, as the {@link Moves} that make it. The name also seeds the servers' random numbers. */
 public record Script(Stage stage, String name, int servers, List<String> moves) {
+    private static final String GO_ON = "go-on";
 
     /** Reads what {@link #toString} writes: a heading, and moves that semicolons or line ends separate. */
     public static Script parse(String text) {
@@ -15,6 +16,22 @@ public record Script(Stage stage, String name, int servers, List<String> moves) 
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("unknown stage " + heading[0]));
         return new Script(stage, heading[1], Integer.parseInt(heading[2]), parts.subList(1, parts.size()));
+    }
+
+    /** The moves up to {@link #GO_ON}. A violation ends them. */
+    List<String> judged() {
+        return moves.stream().takeWhile(move -> !move.equals(GO_ON)).toList();
+    }
+
+    /** The moves that follow a violation, to show its {@link Harm}. */
+    List<String> continuation() {
+        return moves.stream().skip(judged().size() + 1L).toList();
+    }
+
+    Script continuedBy(List<String> continuation) {
+        return with(Stream.of(judged(), List.of(GO_ON), continuation)
+                .flatMap(List::stream)
+                .toList());
     }
 
     Script with(List<String> others) {

@@ -69,6 +69,11 @@ final class Server {
     /** When its next timer is due; -1 without one. */
     long nextTimer = -1;
 
+    /** When a timer last sent something, and in how many milliseconds directly before that. */
+    long lastTimerAt;
+
+    int hastyTimers;
+
     int lastStep;
 
     Server(String name) {

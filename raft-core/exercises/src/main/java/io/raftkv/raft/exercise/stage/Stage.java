@@ -3,6 +3,7 @@ package io.raftkv.raft.exercise.stage;
 import io.raftkv.raft.exercise.course.Template;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
@@ -57,13 +58,15 @@ public enum Stage {
             "cas L K; sync L",
             "retry L 4; read L K; sync L",
             "retry A 2",
-            "read A K"),
+            "read A K",
+            "shuffle S"),
     SNAPSHOT(
             8,
             "snapshots",
             "partition A; write L K 6; sync L; heal; lossy T S",
             "write L K 4; sync L",
-            "late L A InstallSnapshot");
+            "late L A InstallSnapshot",
+            "partition A; write L K 4; sync L; heal; replay L A AppendEntries; sync L; late L A InstallSnapshot");
 
     private static final int RANDOM_RUNS = Integer.getInteger("raftkv.exercise.runs", 12);
     private static final int CHOICES = 20;
@@ -92,6 +95,11 @@ public enum Stage {
         return "stage-" + number + ".md";
     }
 
+    /** The name of its chapter's file in the book. */
+    public String chapter() {
+        return number + "-" + name().toLowerCase(Locale.ROOT).replace('_', '-') + ".md";
+    }
+
     boolean repeatsRequests() {
         return number >= STORE.number;
     }
@@ -117,7 +125,8 @@ public enum Stage {
                 .toList();
     }
 
-    private Script randomRun(int run) {
+    /** The random run with this number. A check plays the first few. */
+    public Script randomRun(long run) {
         var random = new SplittableRandom(number + 100L * run);
         int size = run % 3 == 0 ? 5 : 3;
         // Replication comes before repair, so its runs keep one leader.
@@ -150,6 +159,9 @@ public enum Stage {
             moves.addAll(List.of(chosen.split("; ", -1)));
         }
         moves.addAll(List.of("heal", "sync L", number < REPLICATION.number ? "expect-leader" : "expect-commit"));
+        if (repeatsRequests() && size == 3) {
+            moves.add(run % 2 == 0 ? "each-leader" : "each-majority");
+        }
         return new Script(this, "random-" + number + "-" + run, size, moves);
     }
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import faulthandler
 import json
 import os
 import random
+import signal
 import sys
 from pathlib import Path
 from types import FrameType
@@ -113,6 +115,8 @@ def run(start: Callable[[Node], object]) -> None:
     """Calls start at each start of the server. Reads standard input, or replays the file that the argument names."""
     lines, out = (open(sys.argv[1], "rb"), open(os.devnull, "w")) if sys.argv[1:] else (sys.stdin.buffer, sys.stdout)
     sys.stdout = sys.stderr
+    if hasattr(signal, "SIGQUIT"):
+        faulthandler.register(signal.SIGQUIT)  # The judge asks where an endless loop is.
     for message in map(json.loads, lines):
         if message["body"]["type"] == "init":
             node = Node(message["body"], out, start)

@@ -40,7 +40,13 @@ class RaftExerciseTest {
                 .containsSubsequence("✗ stage 1", "no RequestVote", "stage-1.md", "debug", "failure.html");
         assertThat(run("start", "raft", "--language", "go").text()).contains("is not empty");
         assertThat(run("check", "--stages", "5-2").code()).isEqualTo(2);
-        assertThat(run("cluster").text()).contains("has only the commands");
+        assertThat(run("hint").text()).containsSubsequence("Rule", "Hint:", "election timer");
+        assertThat(run("solution").text()).contains("void startElection()");
+        assertThat(run("cluster", "isolate").text()).contains("takes only --no-open");
+        assertThat(directory.resolve("raft/stage-1.md"))
+                .content()
+                .contains("(README.md", "1-election.md")
+                .doesNotContain("../");
     }
 
     @ParameterizedTest
@@ -51,6 +57,10 @@ class RaftExerciseTest {
             import os; os.write(1, b"hello" + bytes([10]))               | expected a JSON message
             while True: node.send("n2", {"type": "Hi"})                  | does not stop sending
             while True: print("x" * 100000)                              | endless loop
+            while True: pass                                             | a call that waits, at raft.py:9
+            import threading                                             | raft.py:9 uses threading
+            node.set_timer("a", 150e6, print)                            | delays are in milliseconds
+            node.save({"values": {"1": 10, 1: 12}})                      | integer keys
             node.send("n9", {"type": "Hi"})                              | neither a server nor a client
             node.send("n2", {"type": "Hi", "from": 1.5})                 | no handler for Hi
             node.send("n2", {"type": "RequestVote", "term": "1"})        | expected a whole number
@@ -93,6 +103,17 @@ class RaftExerciseTest {
 
         assertThat(grades.code()).isEqualTo(1);
         assertThat(grades.text()).hasLineCount(2).containsSubsequence("\tpassed\t", "\tmissing\t");
+    }
+
+    @Test
+    void searchPassesASolutionAndNamesTheSeedOfAFailure() throws IOException {
+        run("start", "raft", "--language", "python");
+        assertThat(run("jepsen", "--no-open", "--seed", "77").text())
+                .containsSubsequence("Seed 77 fails", "failure.html");
+        assertThat(run("jepsen", "--within", "soon").code()).isEqualTo(2);
+
+        Files.writeString(directory.resolve("raft/raft.py"), Files.readString(Path.of("src/test/resources/raft.py")));
+        assertThat(run("jepsen", "--seed", "77", "--within", "0s").text()).contains("Passed: none of 1 runs");
     }
 
     @Test

@@ -56,8 +56,8 @@ class CutsTest {
     }
 
     @Test
-    void learningPathHasEachExercise() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/learning-path.md")))
+    void manualHasEachExercise() throws IOException {
+        assertThat(Files.readString(Path.of("README.md")))
                 .contains(Course.EXERCISES.stream()
                         .map(exercise -> "`" + exercise.name() + "`")
                         .toList());

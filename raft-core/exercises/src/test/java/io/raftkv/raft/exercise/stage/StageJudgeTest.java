@@ -53,10 +53,17 @@ class StageJudgeTest {
     /** One for each rule, unless all are wanted. */
     static Stream<Bug> bugs() throws IOException {
         var rules = EnumSet.noneOf(PaperRule.class);
+        return allBugs().filter(bug -> rules.add(bug.rule()) || Boolean.getBoolean(ALL));
+    }
+
+    private static Stream<Bug> allBugs() throws IOException {
         return Stream.of(Files.readString(RESOURCES.resolve("raft-bugs.txt")).split("\r?\n\r?\n"))
                 .skip(1)
-                .map(Bug::parse)
-                .filter(bug -> rules.add(bug.rule()) || Boolean.getBoolean(ALL));
+                .map(Bug::parse);
+    }
+
+    private static Bug named(String name) throws IOException {
+        return allBugs().filter(bug -> bug.name().equals(name)).findAny().orElseThrow();
     }
 
     @Test
@@ -82,7 +89,9 @@ class StageJudgeTest {
                 "no-op one-entry",
                 "one-entry lazy slow",
                 "sticky forward read-index",
-                "pre-vote optimistic one-entry"
+                "pre-vote optimistic one-entry",
+                "lease",
+                "lease pre-vote no-op optimistic"
             })
     @EnabledIfSystemProperty(named = ALL, matches = "true")
     void legalVariationPasses(String variations) throws IOException {
@@ -114,6 +123,34 @@ class StageJudgeTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"counts copies of old entries", "answers at once", "the longest log wins", "votes twice"})
+    void failureGoesOnUntilAClientIsHarmed(String name) throws IOException {
+        Bug bug = named(name);
+        try (var program = withBug(name);
+                var judge = new StageJudge(program)) {
+            Outcome shown = judge.shrink(
+                            judge.check(List.of(bug.stage()), stage -> {}).orElseThrow())
+                    .orElseThrow();
+
+            assertThat(shown.breaks(bug.rule())).isTrue();
+            assertThat(shown.harm().orElseThrow()).contains("write_ok, but afterwards");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"takes matchIndex from a refusal, optimistic", "loads a snapshot behind its applied entries"})
+    void rareLossOfAnAcknowledgedWriteIsFound(String name) throws IOException {
+        bugIsRejectedWithItsRule(named(name));
+    }
+
+    @Test
+    void eachRuleHasAHint() {
+        assertThat(PaperRule.values())
+                .allSatisfy(rule -> assertThat(rule.hint()).isNotBlank());
+    }
+
     @Test
     void failureIsShrunkAndRepeatsExactly(@TempDir Path directory) throws IOException {
         String source = solution("").replace("self.voted_for in (None, sender)", "True");
@@ -123,7 +160,7 @@ class StageJudgeTest {
                     judge.shrink(judge.check(STAGES, stage -> {}).orElseThrow()).orElseThrow();
             String recording = shrunk.recording(Map.of("raft.py", source));
 
-            assertThat(shrunk.script().moves()).hasSizeLessThanOrEqualTo(4);
+            assertThat(shrunk.script().judged()).hasSizeLessThanOrEqualTo(4);
             assertThat(recording)
                     .contains("granted two votes in term 1", "\"method\":\"on_request_vote\"")
                     .isEqualTo(judge.trace(Script.parse(shrunk.script().toString()))
@@ -141,6 +178,11 @@ class StageJudgeTest {
                             .map(failed -> failed.script() + " " + failed.violation()))
                     .isEmpty();
         }
+    }
+
+    static Program withBug(String name) throws IOException {
+        Bug bug = named(name);
+        return python(solution(name).replace(bug.right(), bug.wrong()));
     }
 
     private static Program example(String language) throws IOException {
