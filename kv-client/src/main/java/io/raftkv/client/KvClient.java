@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * A client {@link #withSession with a session} repeats most other writes, too.
  *
  * <p>The methods that return a future never block, and the future fails with one of these exceptions. The other methods
- * block, throw these exceptions, and ignore interruption, except those that may wait without a limit.
+ * block, throw these exceptions, and ignore interruption, except those that may wait without a limit. Cancelling such a future, or
+ * its {@code orTimeout}, ends the request, and closes the watch or lease that it would have returned. A write may still take effect.
  */
 public final class KvClient implements AutoCloseable {
     /** Nested Txns have nested responses, which can exceed protobuf's default limit of 100 levels. */
@@ -90,8 +91,9 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #get(Get)}, without blocking. */
     public CompletableFuture<GetResult> getAsync(Get get) {
-        return sender.send(KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.of(get))
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.send(KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.of(get)),
+                ResponseMessages::of);
     }
 
     /**
@@ -140,7 +142,8 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #put(Put)}, without blocking. */
     public CompletableFuture<PutResult> putAsync(Put put) {
-        return sender.write(KVGrpc.getPutMethod(), RequestMessages.of(put), put).thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.write(KVGrpc.getPutMethod(), RequestMessages.of(put), put), ResponseMessages::of);
     }
 
     /** Deletes the keys of a range. */
@@ -155,8 +158,8 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #delete(Delete)}, without blocking. */
     public CompletableFuture<DeleteResult> deleteAsync(Delete delete) {
-        return sender.write(KVGrpc.getDeleteRangeMethod(), RequestMessages.of(delete), delete)
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.write(KVGrpc.getDeleteRangeMethod(), RequestMessages.of(delete), delete), ResponseMessages::of);
     }
 
     /** Evaluates the compares and executes one of the two lists of operations, atomically. */
@@ -166,7 +169,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #txn(Txn)}, without blocking. */
     public CompletableFuture<TxnResult> txnAsync(Txn txn) {
-        return sender.write(TXN, RequestMessages.of(txn), txn).thenApply(ResponseMessages::of);
+        return Cancellation.map(sender.write(TXN, RequestMessages.of(txn), txn), ResponseMessages::of);
     }
 
     CompletableFuture<TxnResponse> txn(TxnRequest request, RequestKind kind) {
@@ -312,8 +315,8 @@ public final class KvClient implements AutoCloseable {
     }
 
     private CompletableFuture<CompactResult> compact(CompactionRequest request) {
-        return sender.send(KVGrpc.getCompactMethod(), request, RequestKind.WRITE)
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.send(KVGrpc.getCompactMethod(), request, RequestKind.WRITE), ResponseMessages::of);
     }
 
     /** The members of the cluster, confirmed by a quorum. */

@@ -41,11 +41,15 @@ public final class Lease implements AutoCloseable {
 
     static CompletableFuture<Lease> start(Leases leases, Duration ttl) {
         long now = leases.environment().clock().nanoTime();
-        return leases.grantAsync(ttl).thenApply(granted -> {
+        CompletableFuture<Lease> started = leases.grantAsync(ttl).thenApply(granted -> {
             var lease = new Lease(leases, granted, now);
             lease.endUnlessRenewed();
             lease.renewAfter(lease.restOfInterval(now));
             return lease;
+        });
+        return Cancellation.releasing(started, unwanted -> {
+            unwanted.lost.complete("its future was cancelled");
+            leases.revokeInBackground(unwanted.id);
         });
     }
 

@@ -44,8 +44,15 @@ public final class Leases {
     public CompletableFuture<LeaseGrantResult> grantAsync(Duration ttl) {
         long seconds = ttl.toSeconds() + (ttl.toNanosPart() > 0 && ttl.toSeconds() < Long.MAX_VALUE ? 1 : 0);
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-        return sender.send(LeaseGrpc.getLeaseGrantMethod(), request, RequestKind.REPEATABLE_WRITE)
+        CompletableFuture<LeaseGrantResult> granted = sender.send(
+                        LeaseGrpc.getLeaseGrantMethod(), request, RequestKind.REPEATABLE_WRITE)
                 .thenApply(ResponseMessages::of);
+        return Cancellation.releasing(granted, unwanted -> revokeInBackground(unwanted.id()));
+    }
+
+    /** If it fails, the lease expires. */
+    void revokeInBackground(long id) {
+        var unused = revoke(id, RequestKind.REPEATABLE_WRITE);
     }
 
     /**
@@ -59,7 +66,7 @@ public final class Leases {
 
     /** Like {@link #revoke}, without blocking. */
     public CompletableFuture<Void> revokeAsync(long id) {
-        return revoke(id, RequestKind.WRITE).thenAccept(revoked -> {});
+        return Cancellation.withoutResult(revoke(id, RequestKind.WRITE));
     }
 
     /** Like {@link #revoke}, and returns which member answered and the revision. */
@@ -74,7 +81,7 @@ public final class Leases {
 
     CompletableFuture<LeaseRevokeResult> revoke(long id, RequestKind kind) {
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-        return sender.send(LeaseGrpc.getLeaseRevokeMethod(), request, kind).thenApply(ResponseMessages::of);
+        return Cancellation.map(sender.send(LeaseGrpc.getLeaseRevokeMethod(), request, kind), ResponseMessages::of);
     }
 
     /**
@@ -89,7 +96,7 @@ public final class Leases {
 
     /** Like {@link #keepAlive}, without blocking. */
     public CompletableFuture<Duration> keepAliveAsync(long id) {
-        return keepAliveForResultAsync(id).thenApply(LeaseKeepAliveResult::ttl);
+        return Cancellation.map(keepAliveForResultAsync(id), LeaseKeepAliveResult::ttl);
     }
 
     /** Like {@link #keepAlive}, and returns which member answered and the revision, too. */
@@ -106,8 +113,9 @@ public final class Leases {
     CompletableFuture<LeaseKeepAliveResult> keepAliveWithin(long id, Duration limit) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
         var timeout = limit.compareTo(sender.requestTimeout()) < 0 ? limit : sender.requestTimeout();
-        return sender.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, RequestKind.REPEATABLE_WRITE, timeout)
-                .thenApply(answer -> {
+        return Cancellation.map(
+                sender.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, RequestKind.REPEATABLE_WRITE, timeout),
+                answer -> {
                     if (answer.getTTL() <= 0) {
                         throw new RequestRefusedException("etcdserver: requested lease not found", "NOT_FOUND", null);
                     }
@@ -127,8 +135,8 @@ public final class Leases {
     public CompletableFuture<LeaseTimeToLiveResult> timeToLiveAsync(long id) {
         var request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-        return sender.send(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RequestKind.READ)
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.send(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RequestKind.READ), ResponseMessages::of);
     }
 
     /** Lists all leases. */
@@ -138,7 +146,9 @@ public final class Leases {
 
     /** Like {@link #list}, without blocking. */
     public CompletableFuture<LeaseListResult> listAsync() {
-        return sender.send(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), RequestKind.READ)
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.send(
+                        LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), RequestKind.READ),
+                ResponseMessages::of);
     }
 }

@@ -20,35 +20,39 @@ final class MaintenanceRequests {
     }
 
     CompletableFuture<Void> moveLeader(Endpoint leader, long target) {
-        return sender.ask(
-                        leader,
-                        MaintenanceGrpc.getMoveLeaderMethod(),
-                        MoveLeaderRequest.newBuilder().setTargetID(target).build(),
-                        RequestKind.WRITE)
-                .thenAccept(moved -> {});
+        return Cancellation.withoutResult(sender.ask(
+                leader,
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                MoveLeaderRequest.newBuilder().setTargetID(target).build(),
+                RequestKind.WRITE));
     }
 
     CompletableFuture<MemberStatus> status(Endpoint endpoint) {
-        return sender.ask(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.ask(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+                ResponseMessages::of);
     }
 
     CompletableFuture<Void> defragment(Endpoint endpoint) {
-        return sender.ask(endpoint, MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance())
-                .thenAccept(done -> {});
+        return Cancellation.withoutResult(
+                sender.ask(endpoint, MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance()));
     }
 
     CompletableFuture<HashKvResult> hashKv(Endpoint endpoint, long revision) {
         var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return sender.ask(endpoint, MaintenanceGrpc.getHashKVMethod(), request).thenApply(ResponseMessages::of);
+        return Cancellation.map(sender.ask(endpoint, MaintenanceGrpc.getHashKVMethod(), request), ResponseMessages::of);
     }
 
     CompletableFuture<AlarmList> alarms() {
-        return listAlarms().thenApply(ResponseMessages::of);
+        return Cancellation.map(listAlarms(), ResponseMessages::of);
     }
 
     CompletableFuture<AlarmList> disarm(Predicate<Alarm.Type> isChosen) {
-        return listAlarms().thenCompose(active -> {
+        return Cancellation.ofSteps(ended -> disarm(isChosen, ended));
+    }
+
+    private CompletableFuture<AlarmList> disarm(Predicate<Alarm.Type> isChosen, CompletableFuture<?> ended) {
+        return Cancellation.until(ended, listAlarms()).thenCompose(active -> {
             var chosen = active.toBuilder().clearAlarms();
             CompletableFuture<?> cleared = CompletableFuture.completedFuture(null);
             for (var alarm : active.getAlarmsList()) {
@@ -59,8 +63,9 @@ final class MaintenanceRequests {
                             .setMemberID(alarm.getMemberID())
                             .setAlarmValue(alarm.getAlarmValue())
                             .build();
-                    cleared = cleared.thenCompose(before ->
-                            sender.send(MaintenanceGrpc.getAlarmMethod(), request, RequestKind.REPEATABLE_WRITE));
+                    cleared = cleared.thenCompose(before -> Cancellation.until(
+                            ended,
+                            sender.send(MaintenanceGrpc.getAlarmMethod(), request, RequestKind.REPEATABLE_WRITE)));
                 }
             }
             return cleared.thenApply(all -> ResponseMessages.of(chosen.build()));

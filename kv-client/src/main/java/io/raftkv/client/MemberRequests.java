@@ -20,13 +20,14 @@ final class MemberRequests {
 
     CompletableFuture<MemberList> list() {
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-        return sender.send(ClusterGrpc.getMemberListMethod(), request, RequestKind.READ)
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.send(ClusterGrpc.getMemberListMethod(), request, RequestKind.READ), ResponseMessages::of);
     }
 
     CompletableFuture<MemberList> list(Endpoint endpoint) {
-        return sender.ask(endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.ask(endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()),
+                ResponseMessages::of);
     }
 
     CompletableFuture<MemberAddResult> add(List<String> peerUrls, Member.Role role) {
@@ -34,14 +35,15 @@ final class MemberRequests {
                 .addAllPeerURLs(peerUrls)
                 .setIsLearner(role == Member.Role.LEARNER)
                 .build();
-        return sender.send(ClusterGrpc.getMemberAddMethod(), request, RequestKind.WRITE)
-                .thenApply(ResponseMessages::of);
+        return Cancellation.map(
+                sender.send(ClusterGrpc.getMemberAddMethod(), request, RequestKind.WRITE), ResponseMessages::of);
     }
 
     CompletableFuture<MemberList> remove(long id) {
         var request = MemberRemoveRequest.newBuilder().setID(id).build();
-        return sender.send(ClusterGrpc.getMemberRemoveMethod(), request, RequestKind.WRITE)
-                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
+        return Cancellation.map(
+                sender.send(ClusterGrpc.getMemberRemoveMethod(), request, RequestKind.WRITE),
+                answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
     }
 
     CompletableFuture<MemberList> update(long id, List<String> peerUrls) {
@@ -49,13 +51,15 @@ final class MemberRequests {
                 .setID(id)
                 .addAllPeerURLs(peerUrls)
                 .build();
-        return sender.send(ClusterGrpc.getMemberUpdateMethod(), request, RequestKind.WRITE)
-                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
+        return Cancellation.map(
+                sender.send(ClusterGrpc.getMemberUpdateMethod(), request, RequestKind.WRITE),
+                answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
     }
 
     CompletableFuture<MemberList> promote(long id) {
         var request = MemberPromoteRequest.newBuilder().setID(id).build();
-        return sender.send(ClusterGrpc.getMemberPromoteMethod(), request, RequestKind.WRITE)
-                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
+        return Cancellation.map(
+                sender.send(ClusterGrpc.getMemberPromoteMethod(), request, RequestKind.WRITE),
+                answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
     }
 }

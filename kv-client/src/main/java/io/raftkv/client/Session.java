@@ -49,17 +49,25 @@ final class Session {
     /** Sends a write until it is answered. The write must not return data that it has read. */
     <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request) {
         long deadline = connections.now() + timeout.toNanos();
-        return numbers().thenCompose(numbers -> send(numbers, method, request, deadline));
+
+        return Cancellation.ofSteps(
+                ended -> numbers().thenCompose(numbers -> send(numbers, method, request, deadline, ended)));
     }
 
     private <Q, A> CompletableFuture<A> send(
-            @Nullable Numbers numbers, MethodDescriptor<Q, A> method, Q request, long deadline) {
+            @Nullable Numbers numbers,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            long deadline,
+            CompletableFuture<?> ended) {
         var timeLeft = Duration.ofNanos(Math.max(1, deadline - connections.now()));
         var write = numbers == null ? null : numbers.writes().begin();
         if (numbers == null || write == null) {
-            return UnaryCall.start(connections, method, request, RequestKind.WRITE, timeLeft);
+            return Cancellation.until(
+                    ended, UnaryCall.start(connections, method, request, RequestKind.WRITE, timeLeft));
         }
-        return UnaryCall.startInSession(connections, method, request, numbers.header(write), timeLeft)
+        return Cancellation.until(
+                        ended, UnaryCall.startInSession(connections, method, request, numbers.header(write), timeLeft))
                 .whenComplete((answer, failure) -> numbers.writes().end(write))
                 .exceptionallyCompose(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -68,14 +76,15 @@ final class Session {
                         return CompletableFuture.failedFuture(cause);
                     }
                     forget(numbers);
-                    return write(method, request, deadline);
+                    return write(method, request, deadline, ended);
                 });
     }
 
-    private <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request, long deadline) {
+    private <Q, A> CompletableFuture<A> write(
+            MethodDescriptor<Q, A> method, Q request, long deadline, CompletableFuture<?> ended) {
         return deadline - connections.now() > timeout.toNanos() / 2
-                ? numbers().thenCompose(others -> send(others, method, request, deadline))
-                : send(null, method, request, deadline);
+                ? numbers().thenCompose(others -> send(others, method, request, deadline, ended))
+                : send(null, method, request, deadline, ended);
     }
 
     /**

@@ -80,7 +80,7 @@ final class UnaryCall<Q, A> {
 
     /**
      * Starts the first attempt. The future completes with the response or with a {@link KvException}, at the latest
-     * when the timeout has elapsed.
+     * when the timeout has elapsed. Cancelling it ends the attempt, and prevents further ones.
      */
     static <Q, A> CompletableFuture<A> start(
             Connections connections, MethodDescriptor<Q, A> method, Q request, RequestKind kind, Duration timeout) {
@@ -134,6 +134,9 @@ final class UnaryCall<Q, A> {
 
     /** @param token proves the identity of the client's user; empty for none */
     private void attempt(String token) {
+        if (result.isDone()) {
+            return;
+        }
         attempts++;
         int position = connections.current();
         ManagedChannel channel;
@@ -170,6 +173,11 @@ final class UnaryCall<Q, A> {
         call.request(2);
         call.sendMessage(request);
         call.halfClose();
+        var unused = result.whenComplete((response, failure) -> {
+            if (!answer.hasEnded) {
+                call.cancel("the caller no longer waits", null);
+            }
+        });
         if (connections.size() > 1 && !hasLeftFrozenServer) {
             answer.watchForFreeze();
         }
@@ -308,6 +316,9 @@ final class UnaryCall<Q, A> {
         public void onClose(Status status, Metadata trailers) {
             hasEnded = true;
             connections.freezes(position).remove(this, status.isOk());
+            if (result.isDone()) {
+                return; // cancelled, which says nothing about the server
+            }
             if (!departure.isPossible()) {
                 switch (status.getCode()) {
                     case CANCELLED, DEADLINE_EXCEEDED -> connections.giveUpIfStuck(position, channel);

@@ -84,6 +84,11 @@ public final class Watcher implements AutoCloseable {
      */
     static CompletableFuture<Watcher> start(Connections connections, Watch watch, SeenHistory seen, Duration timeout) {
         var watcher = new Watcher(connections, watch, seen, timeout);
+        var unused = watcher.started.whenComplete((received, failure) -> {
+            if (!watcher.equals(received)) { // the caller has abandoned the future, so nobody else could close it
+                watcher.close();
+            }
+        });
         watcher.connect();
         return watcher.started;
     }
@@ -130,6 +135,7 @@ public final class Watcher implements AutoCloseable {
                 answer.completeExceptionally(end);
                 return answer;
             }
+            progressAwaited.removeIf(CompletableFuture::isDone);
             progressAwaited.add(answer);
             if (stream != null && stream.isAccepted) {
                 stream.call.sendMessage(PROGRESS);
