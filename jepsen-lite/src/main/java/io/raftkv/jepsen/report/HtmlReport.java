@@ -58,7 +58,7 @@ public final class HtmlReport {
 
     /** The text of the page. */
     static String page(ReportInput input) {
-        var report = new HtmlReport(input);
+        var report = new HtmlReport(ServerNames.unified(input));
         report.document();
         return report.html.toString();
     }

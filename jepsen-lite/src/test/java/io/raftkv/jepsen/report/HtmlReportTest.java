@@ -218,6 +218,27 @@ class HtmlReportTest {
     }
 
     @Test
+    void faultsAndFindingsCallAServerByTheNameOfItsProcess() {
+        var fault = new Event(
+                0, Event.NEMESIS, EventType.INFO, "kill", null, Map.of("phase", "start", "target", "S2"), null);
+        var findings = List.of(new Finding("recovery", Conclusion.VIOLATION, "S2 stays down", List.of(), List.of()));
+        Map.of("n1", "n2", "n0", "n1").forEach((first, second) -> {
+            var input = new ReportInput(
+                    "run",
+                    findings,
+                    Map.of(),
+                    "",
+                    Map.of(),
+                    new History(List.of(fault)),
+                    MessageDiagram.NONE,
+                    "",
+                    Map.of(first, ""));
+
+            assertThat(HtmlReport.page(input)).contains(second + " stays down").doesNotContain("S2");
+        });
+    }
+
+    @Test
     void writesOneFileAndLeavesNothingElse(@TempDir Path directory) throws Exception {
         Path page = HtmlReport.write(MadeUpRun.withViolation(), directory.resolve("a/b"));
         HtmlReport.write(MadeUpRun.empty().report(), directory.resolve("a/b"));
