@@ -1,8 +1,11 @@
-/** Leads the real core into the situations of the paper's Figures 7 and 8. A leader's empty entry is the first one of its term. */
+/**
+ * Leads the real core into the situations of the paper's Figures 7 and 8. A leader's empty entry is the first one of its term.
+ * Actions are written as in Action.java: t is a timeout, p a proposal, l a lost message, x a crash, s a start, and z passing time.
+ */
 class Staging {
     constructor(size) {
         this.trial = new Play();
-        this.trial.begin(`${size}p`);
+        this.trial.begin(`${size}p`); // elections as in the paper
     }
 
     server(id) {
@@ -38,7 +41,8 @@ class Staging {
     /** The leader appends commands up to its own last index. Each follower in {@code lastIndexes} gets its entries up to there. */
     replicate(id, lastIndexes) {
         this.act(...Array(Math.max(0, lastIndexes[id] - this.server(id).log.length)).fill(`p${id}`));
-        const isRefused = (to, {index}) => this.server(to).log[index - 2]?.term !== this.server(id).log[index - 2].term;
+        const termBefore = (server, {index}) => this.server(server).log[index - 2]?.term; // log[0] has index 1
+        const isRefused = (to, entry) => termBefore(to, entry) !== termBefore(id, entry);
         return this.settle(({to, entries = []}) =>
             to in lastIndexes && entries.every(entry => entry.index <= lastIndexes[to] || isRefused(to, entry)));
     }
@@ -73,7 +77,7 @@ class Staging {
         const a = run.elect(1, 2, [2, 3]).replicate(1, {1: 2, 2: 2}).panel("(a)", "S1 leads term 2, and its entry reaches only S2");
         const b = run.act("x1").elect(5, 3, [3, 4]).replicate(5, {5: 2}).panel("(b)", "S1 is down. S5 leads term 3, and its entry reaches nobody");
         const c = run.act("x5", "s5", "s1").elect(1, 4, [2, 3, 5]).replicate(1, {1: 3, 2: 2, 3: 2})
-            .panel("(c)", "S1 leads term 4. The entry of term 2 is on a majority");
+            .panel("(c)", "S1 leads term 4. The entry of term 2 is on a majority, though S2 has yet to confirm that");
         const atC = run.trial.at;
         const d = run.act("x1", "s1").elect(5, 5, [2, 3, 4]).replicate(5, {1: 2, 2: 2, 3: 2, 4: 2, 5: 3})
             .panel("(d)", "If S1 crashes, S5 can lead, and replaces that entry");
@@ -88,11 +92,13 @@ function figureOf(panels, play) {
     const shown = panels.find(panel => panel.run === play.text);
     const row = server => el("span", {class: server.running && server.role === "LEADER" ? "row leads" : "row"},
         server.log.map(entry => el("i", {class: termClass(entry.term)}, String(entry.term))));
+    const indexes = ({servers}) => el("span", {class: "row indexes"},
+        Array.from({length: Math.max(...servers.map(({log}) => log.length))}, (_, i) => el("small", {}, String(i + 1))));
     return el("figure", {class: "panels"},
-        el("span", {class: "names", "aria-hidden": "true"}, panels[0].servers.map(({id}) => el("span", {class: "row"}, nameOf(id)))),
+        el("span", {class: "names", "aria-hidden": "true"}, el("span", {class: "row"}), panels[0].servers.map(({id}) => el("span", {class: "row"}, nameOf(id)))),
         panels.map(panel => el("button", {
             type: "button", "data-key": `panel${panel.label}`, ...named(`${panel.label} ${panel.text}`), "aria-pressed": String(panel === shown),
             onclick: () => play.load({...Play.parse(panel.run), mistake: ""}, Infinity),
-        }, panel.servers.map(row), panel.label)),
+        }, indexes(panel), panel.servers.map(row), panel.label)),
         el("figcaption", {}, shown ? `${shown.text}.` : "Click a panel to go to its moment."));
 }

@@ -66,7 +66,7 @@ class Live {
         if (about) {
             this.forgotten = this.recording ? this.forgotten : 0;
             this.recording ??= new FlatLiveRecording(line.now);
-            this.brokenRule = about.suspect ?? this.brokenRule;
+            this.brokenRule = about.suspect ? `${about.suspect} To check the rules again, restart “exercise cluster”.` : this.brokenRule;
             line = this.recording.translated(line, about);
         } else if (this.recording === null) {
             this.recording = line.name ? new LiveRecording(line, this.names) : null;

@@ -113,7 +113,9 @@ class Play {
 
     /** The event that followed here, or the one that happens if nobody interferes; undefined if there is none. */
     get upcoming() {
-        return this.actions[this.at] ?? this.view.next;
+        // After time was skipped, several timers are overdue. Messages go first then, or no election could finish.
+        const isOverdue = this.view.next && this.view.messages.length > 0 && this.view.servers.some(({running, timer}) => running && timer <= 0);
+        return this.actions[this.at] ?? (isOverdue ? arrivalOfOldest(this.view) : this.view.next);
     }
 
     /** One event on. */

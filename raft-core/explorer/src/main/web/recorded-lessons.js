@@ -147,7 +147,7 @@ const RECORDED_LESSONS = [
 /** The failures with which the chapters of the book begin. BookTest records them from a Raft with one model-written bug each. */
 const PROBLEMS = [
     "A server votes twice", "A follower obeys an old leader", "A leader answers at once", "A voter ignores the logs",
-    "A leader counts copies of an old entry", "A server forgets its log", "A leader reads without asking", "A snapshot's keys are not loaded",
+    "A leader counts copies of an old entry", "A server forgets its log", "A leader reads without asking", "A restart loses the discarded entries",
 ].map((title, i) => ({
     id: `problem-${i + 1}`,
     title,

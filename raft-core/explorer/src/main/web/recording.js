@@ -356,6 +356,10 @@ class Recording {
             return {log: [...server.log, ...write.entries.map(entry => this.remember(recordedEntry(entry, server)))]};
         } else if (kind === "Compact" || kind === "Reset") {
             const snapshot = Number(write.snapshot.lastIncluded.index);
+            if (server.log.some(({index, term}) => index === snapshot && term === Number(write.snapshot.lastIncluded.term))) {
+                // They may have been committed in this very step.
+                server.log.filter(({index}) => index <= snapshot).forEach(entry => this.committed.set(entry.index, entry));
+            }
             const log = kind === "Reset" ? [] : server.log.filter(entry => entry.index > snapshot);
             return {snapshot, snapshotTerm: Number(write.snapshot.lastIncluded.term), log};
         }

@@ -20,7 +20,19 @@ class Ring {
             y: margin.y + (this.height - 2 * margin.y - 12) * ((Math.sin(angles[i]) + 1) / (lowest + 1 || 1)),
             height: this.heightOf(servers[i]),
         }]));
+        if (ids.length > 5 && this.width < 5 * this.cardWidth) {
+            this.inTwoColumns(ids, margin);
+        }
         this.root.style.setProperty("--card-width", `${this.cardWidth}px`);
+    }
+
+    /** Where the cards would overlap on an ellipse: the first stays at the top, and the others follow clockwise at both sides. */
+    inTwoColumns(ids, margin) {
+        const rows = Math.floor(ids.length / 2);
+        ids.slice(1).forEach((id, i) => Object.assign(this.places.get(id), {
+            x: i < rows ? this.width - margin.x : margin.x,
+            y: margin.y + ((this.height - 2 * margin.y) * (i < rows ? i + 1 : ids.length - 1 - i)) / rows,
+        }));
     }
 
     /** The cards of candidates and leaders have more to show. */

@@ -47,7 +47,7 @@ final class Picture {
         browser.pause(500);
         Files.write(BOOK.resolve("lessons/" + id + ".png"), browser.picture());
         if (isFigure) {
-            browser.resize(id.endsWith("7") ? 420 : 560, id.endsWith("7") ? 300 : 232);
+            browser.resize(id.endsWith("7") ? 420 : 560, id.endsWith("7") ? 333 : 265);
             browser.evaluate("""
                     document.querySelector(".panels figcaption").remove();
                     document.querySelector(".panels [aria-pressed=true]").ariaPressed = "false";

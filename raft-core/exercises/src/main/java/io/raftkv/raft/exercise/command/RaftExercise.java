@@ -93,7 +93,10 @@ final class RaftExercise {
                                 .randomRun(number));
                         Duration spent = Duration.ofNanos(System.nanoTime() - begun);
                         if (outcome.violation().isPresent()) {
-                            out.println("Seed " + number + " fails.");
+                            out.println("Seed " + number + " fails. Repeat it: "
+                                    + commandLine.apply("jepsen --stages "
+                                            + stages.getFirst().number() + "-"
+                                            + stages.getLast().number() + " --seed " + number));
                             return Optional.of(outcome);
                         } else if (spent.compareTo(time) >= 0) {
                             out.println("Passed: none of " + runs + " runs has broken a rule.");

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * checked for linearizability when it is sent, without a search.
  */
 final class Clients {
+    // What a request has seen instead of a value. Values are positive.
+    static final int UNKNOWN = -1;
+    static final int NO_VALUE = 0;
 
     private static final int LONG_LIVED_CLIENTS = 3;
     private static final int SHOWN_REQUESTS = 6;
@@ -51,7 +54,7 @@ final class Clients {
         @Nullable
         String heard;
 
-        int seenValue = -1;
+        int seenValue = UNKNOWN;
         boolean isRefused;
 
         /** Positions in the order of all that clients send and hear. */
@@ -80,7 +83,12 @@ final class Clients {
             };
         }
 
+        /** Its entry in a log. A read must not look like a stored key. */
         String command() {
+            return operands() + (type.equals("read") ? "?" : "");
+        }
+
+        private String operands() {
             if (!label.isEmpty()) {
                 return label;
             }
@@ -93,7 +101,7 @@ final class Clients {
 
         @Override
         public String toString() {
-            return client + "'s " + type + " " + command();
+            return client + "'s " + type + " " + operands();
         }
     }
 
@@ -121,6 +129,10 @@ final class Clients {
     Clients(LogRules logs, boolean haveSessions) {
         this.logs = logs;
         this.haveSessions = haveSessions;
+    }
+
+    Request latestOf(String client) {
+        return requireNonNull(latest.get(client));
     }
 
     Request create(String type, int key) {
@@ -210,14 +222,14 @@ final class Clients {
     String heard(Server server, String client, Map<?, ?> body) {
         var answer = new Fields(server, "answered " + client, body);
         String result = inWords(answer);
-        Request request = requireNonNull(latest.get(client));
+        Request request = latestOf(client);
         request.isRefused |= result.equals("error 11");
         if (isResultOf(request, answer) && request.heard == null) {
             request.heard = result;
             request.heardAt = ++events;
             request.seenValue = switch (answer.text("type")) {
                 case "read_ok" -> answer.number("value");
-                case "error" -> result.equals(MISSING) ? 0 : -1;
+                case "error" -> result.equals(MISSING) ? NO_VALUE : UNKNOWN;
                 default -> request.value;
             };
         }
@@ -226,7 +238,7 @@ final class Clients {
 
     void check(Server server, String client, Map<?, ?> body) {
         var answer = new Fields(server, "answered " + client, body);
-        Request request = requireNonNull(latest.get(client));
+        Request request = latestOf(client);
         if (isResultOf(request, answer)) {
             applyCommitted();
             int version = request.type.equals("read")

@@ -8,12 +8,17 @@ import java.util.stream.IntStream;
 
 /** Shows why a rule exists: finds the faults after a broken rule that make a client get a wrong answer. */
 final class Harm {
-    /** What happens first. G is the guilty server, B takes over, and C is cut off then. */
+    /** What happens first, as {@link Moves}. G is the guilty server, B takes over, and C is cut off then. */
     private static final List<String> OPENINGS = List.of(
+            // An answer came too early: what is still on its way is lost.
             "drop",
+            // A wrong message takes effect.
             "exchange",
+            // A wrong vote makes a second leader, which takes a write.
             "drop; heal; late G B RequestVoteReply; late G C RequestVoteReply; partition B; write C 1; exchange",
+            // A write relies on something that G has not saved.
             "partition B; exchange; write C 1; exchange; restart G",
+            // G forgets what it has just confirmed.
             "exchange; restart G");
 
     private static final String TAKEOVER = "; partition C; elect B; read B 1; read B 2; sync B";
@@ -48,13 +53,13 @@ final class Harm {
      */
     static Optional<String> in(List<Clients.Request> requests) {
         for (var read : requests) {
-            if (!read.type.equals("read") || read.seenValue < 0) {
+            if (!read.type.equals("read") || read.seenValue == Clients.UNKNOWN) {
                 continue;
             }
             var sameKey = requests.stream()
-                    .filter(other -> other.key == read.key && other.seenValue >= 0)
+                    .filter(other -> other.key == read.key && other.seenValue != Clients.UNKNOWN)
                     .toList();
-            int knownAt = read.seenValue == 0
+            int knownAt = read.seenValue == Clients.NO_VALUE
                     ? 0
                     : sameKey.stream()
                             .filter(other -> other.seenValue == read.seenValue)
@@ -64,7 +69,8 @@ final class Harm {
             for (var newer : sameKey.reversed()) {
                 if (newer.seenValue != read.seenValue && knownAt < newer.sentAt && newer.heardAt < read.sentAt) {
                     return Optional.of(newer + " was answered with " + newer.heard + ", but afterwards " + read
-                            + " finds " + (read.seenValue == 0 ? "no such key" : "the older value " + read.seenValue)
+                            + " finds "
+                            + (read.seenValue == Clients.NO_VALUE ? "no such key" : "the older value " + read.seenValue)
                             + ".");
                 }
             }

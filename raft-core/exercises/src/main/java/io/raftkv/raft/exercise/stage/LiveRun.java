@@ -96,7 +96,9 @@ public final class LiveRun implements AutoCloseable {
         var request = cluster.clients.create(
                 keyAndValue.size() == 1 ? "read" : "write", keys.getOrDefault(keyAndValue.getFirst(), 0));
         request.label = String.join("=", keyAndValue);
-        values.put(request.value, keyAndValue.getLast());
+        if (keyAndValue.size() > 1) {
+            values.put(request.value, keyAndValue.getLast());
+        }
         pending.add(new Pending(request, server, cluster.now + PATIENCE_MILLIS, new CompletableFuture<>()));
         show(() -> moves.ask(server, request));
         return pending.getLast().answer();
@@ -110,7 +112,7 @@ public final class LiveRun implements AutoCloseable {
                     .complete(
                             request.heard.equals("write_ok")
                                     ? "OK"
-                                    : request.seenValue == 0
+                                    : request.seenValue == Clients.NO_VALUE
                                             ? "no such key"
                                             : values.getOrDefault(request.seenValue, request.heard));
         } else if (request.isRefused) {

@@ -34,7 +34,7 @@ final class Observation {
             server.trustsLeader = true;
         }
         if (packet.kind() == Packet.Kind.APPEND_ENTRIES) {
-            server.commitIndex = packet.fields().number("leaderCommit");
+            server.commitIndex = Math.max(server.commitIndex, packet.fields().number("leaderCommit"));
         } else if (request != null
                 && request.kind() == Packet.Kind.APPEND_ENTRIES
                 && packet.fields().truth("success")) {
@@ -48,10 +48,11 @@ final class Observation {
 
     /** A result for a request in its log shows that the server has committed that entry. */
     static void answered(Server server, String client, Clients clients) {
-        for (int index = server.commitIndex + 1; index <= server.log.lastIndex(); index++) {
-            if (clients.in(server.log.entries().get(index - 1)).stream()
-                    .anyMatch(request -> request.client.equals(client) && request.heard != null)) {
-                server.commitIndex = index;
+        Clients.Request request = clients.latestOf(client);
+        for (int index = 1; request.heard != null && index <= server.log.lastIndex(); index++) {
+            if (clients.in(server.log.entries().get(index - 1)).contains(request)) {
+                server.commitIndex = Math.max(server.commitIndex, index);
+                return; // a later copy need not be committed
             }
         }
     }
