@@ -130,6 +130,7 @@ nav:
       - Guides:
           - raft-core/docs/embed.md # task
           - raft-core/docs/large-states.md # task
+          - raft-core/docs/upgrade.md # task
           - raft-core/docs/sessions.md
           - raft-core/docs/client.md
           - raft-core/docs/leadership.md

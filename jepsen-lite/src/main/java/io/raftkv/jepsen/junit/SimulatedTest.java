@@ -33,6 +33,7 @@ public final class SimulatedTest {
     private final Variant variant;
     private final Trace trace;
     private final TestNemesis nemesis;
+    private final RollingUpgrade upgrade = new RollingUpgrade();
     private final List<StateMachine<?>> onDisk = new ArrayList<>();
     private @Nullable SimulatedRun<?> run;
 
@@ -65,7 +66,7 @@ public final class SimulatedTest {
      */
     public <R> ClientsOf<R> clientsOf(StateMachines<R> stateMachines) {
         StateMachines<R> tracked = (server, disk) -> {
-            StateMachine<R> machine = stateMachines.of(server, disk);
+            StateMachine<R> machine = upgrade.open(server, disk, stateMachines);
             if (Subject.isOnDisk(machine)) {
                 onDisk.add(machine);
             }
@@ -117,6 +118,24 @@ public final class SimulatedTest {
             broken = e;
             throw e;
         }
+    }
+
+    /**
+     * Like {@link #runFor}, and meanwhile kills one server after the other, and starts it with another release of your state. The
+     * cluster then switches to the newest version of a {@link io.raftkv.raft.node.VersionedState}. In the end, the new state must
+     * reproduce the whole run, including the answers of the old one.
+     *
+     * @param states as for {@link #clientsOfState}, with the same type of results
+     * @param time the servers are replaced in its first half
+     */
+    public void rollingUpgrade(Supplier<? extends InMemoryStateMachine.State<?>> states, Duration time) {
+        upgrade.schedule(run(), states, time);
+        runFor(time);
+    }
+
+    /** The application's version that clients know to be in force. Let them send a new kind of command only from its version on. */
+    public int version() {
+        return upgrade.version();
     }
 
     /** Runs the clients and faults of the annotation, before the method is called. */
@@ -200,6 +219,7 @@ public final class SimulatedTest {
             return new Judgement(findings, new History(List.of()), Schedule.NONE, variant);
         }
         if (thrown == null) {
+            upgrade.untested().ifPresent(verdict -> findings.add(new Finding("upgrade", verdict)));
             findings.addAll(afterwards(started));
             findings.add(
                     new Finding("test", Examination.both(started.tested(), nemesis.struckAll(started.schedule()))));

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.VersionSwitch;
 import io.raftkv.raft.session.ClientSessions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,11 @@ public final class AppliedCommands<R> {
 
     /** A command that the test has proposed by itself has no name. */
     private Optional<Applied<R>> unwrapped(LogEntry entry) {
+        OptionalInt version = VersionSwitch.in(entry.payload());
+        if (version.isPresent()) {
+            return Optional.of(
+                    new Applied<>(entry, Command.of("switch to version", (long) version.getAsInt(), entry.payload())));
+        }
         return ClientSessions.commandIn(entry.payload())
                 .map(payload -> new Applied<>(
                         new LogEntry(

@@ -6,19 +6,23 @@ import io.raftkv.jepsen.model.Arguments;
 import io.raftkv.jepsen.model.Model;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.VersionSwitch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of a state on disk, which is too slow to copy for each step of a search. One replica applies the commands in the order
+ * The model of a state on disk, which is too slow to copy for each step of a search, and of one that needs the index of each
+ * command. One replica applies the commands in the order
  * of the log, and a state of the model is their number so far. The history must be linearizable in that order.
  */
 final class LogOrder<R> implements Model<Integer> {
@@ -29,6 +33,9 @@ final class LogOrder<R> implements Model<Integer> {
 
     /** For each query, its answer from each position on at which that changes. */
     private final Map<Command<R>, TreeMap<Integer, String>> answers = new HashMap<>();
+
+    /** The positions at which the version switches. No operation of the history stands for them. */
+    private final Set<Integer> switches = new HashSet<>();
 
     /** @param known all commands and queries that {@code commands} may return */
     LogOrder(
@@ -43,6 +50,7 @@ final class LogOrder<R> implements Model<Integer> {
         try {
             ask(replica);
             for (var applied : run.inOrder()) {
+                VersionSwitch.in(applied.entry().payload()).ifPresent(version -> switches.add(results.size()));
                 R result = replica.apply(List.of(applied.entry())).getFirst();
                 results.add(byPayload.getOrDefault(applied.entry().payload(), List.of()).stream()
                         .collect(Collectors.toMap(each -> each, each -> Fields.textOf(Answers.of(each, result)))));
@@ -103,14 +111,14 @@ final class LogOrder<R> implements Model<Integer> {
         public @Nullable Integer apply(Integer position) {
             String expected = model.answerAt(position, command);
             if (expected == null || (answer != null && !answer.equals(expected))) {
-                return null;
+                return model.switches.contains(position) ? apply(position + 1) : null;
             }
             return position + (command.isQuery() ? 0 : 1);
         }
 
         @Override
         public boolean isReadOnly() {
-            return command.isQuery();
+            return command.isQuery() && model.switches.isEmpty();
         }
     }
 }

@@ -2,6 +2,8 @@ package io.raftkv.jepsen.replay;
 
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StoredStateMachine;
+import io.raftkv.raft.node.VersionedState;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -53,6 +55,9 @@ final class RoundTrip {
             byte[] saved = Saved.bytesOf(original);
             var copy = (State<?>) Subject.stateOf(subject.fresh(1));
             var in = new ByteArrayInputStream(saved);
+            if (copy instanceof VersionedState<?> versioned && replica instanceof StoredStateMachine<R> stored) {
+                versioned.useVersion(stored.runner().version());
+            }
             copy.load(new DataInputStream(in));
             int unread = in.available();
             boolean isLost = !endAlike(saved, initial, unread)

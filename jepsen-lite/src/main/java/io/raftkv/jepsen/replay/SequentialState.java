@@ -10,6 +10,7 @@ import io.raftkv.jepsen.workload.Command;
 import io.raftkv.jepsen.workload.Commands;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.StoredStateMachine;
+import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.session.ClientSessions;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -122,7 +123,9 @@ public final class SequentialState<R> implements Commands<R>, Model<SequentialSt
 
     @Override
     public Model<?> model() {
-        return isOnDisk ? new LogOrder<>(subject, run, commands.values(), this::commandOf) : this;
+        return isOnDisk || Subject.withoutSessions(fresh()) instanceof VersionedState
+                ? new LogOrder<>(subject, run, commands.values(), this::commandOf)
+                : this;
     }
 
     @Override

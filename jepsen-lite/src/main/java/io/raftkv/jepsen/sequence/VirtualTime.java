@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.sequence;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -51,6 +53,13 @@ public final class VirtualTime {
      */
     public static void pauseOthers(int rounds) {
         new File("/proc/pause/" + rounds).mkdir();
+    }
+
+    /** Lets a directory report the free space of a disk of this size. Writes beyond it still succeed. */
+    public static void setCapacity(Path directory, long bytes) throws IOException {
+        try (var capacity = new RandomAccessFile(directory + ".capacity", "rw")) {
+            capacity.setLength(bytes);
+        }
     }
 
     /** Makes the process end when its standard input is closed, which means that the tester is gone. */

@@ -156,6 +156,11 @@ public final class SimulatedRun<A extends Invocation> {
         return asked;
     }
 
+    /** Runs an action when so much virtual time has passed. */
+    public void after(Duration time, Runnable action) {
+        simulation.schedule(time.toNanos(), action);
+    }
+
     /** Nanoseconds since the start of the run. */
     public long now() {
         return simulation.now();

@@ -4,13 +4,14 @@
 // there are none, the clocks jump to the earliest timeout. So real servers on loopback run through their timers as fast as the
 // processor allows, and never time out because the machine is slow. The order of threads remains the kernel's choice.
 //
-// It can also freeze a directory, which leaves the files as a killed process would, and lead connections through proxies.
+// It can also freeze a directory, which leaves the files as a killed process would, limit its space, and lead connections through proxies.
 // VirtualTime.java gives its commands by calls of mkdir.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <limits.h>
 #include <poll.h>
 #include <pthread.h>
@@ -22,6 +23,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -243,6 +245,28 @@ int connect(int socket, const struct sockaddr *address, socklen_t size) {
 int fsync(int file) { return 0; }
 
 int fdatasync(int file) { return 0; }
+
+static __thread int64_t used_bytes;
+
+static int count_file(const char *path, const struct stat *file, int type, struct FTW *unused) {
+    if (type == FTW_F && file->st_nlink > 0) used_bytes += file->st_size / file->st_nlink;
+    return 0;
+}
+
+// A directory reports a disk of its own if there is a file DIRECTORY.capacity, whose length is the size. No write fails for that.
+int statvfs64(const char *path, struct statvfs64 *disk) {
+    char name[PATH_MAX];
+    struct stat capacity;
+    int result = REAL(statvfs64)(path, disk);
+    snprintf(name, sizeof name, "%s.capacity", path);
+    if (result == 0 && stat(name, &capacity) == 0) {
+        used_bytes = 0;
+        nftw(path, count_file, 8, FTW_PHYS);
+        disk->f_frsize = 1;
+        disk->f_bavail = capacity.st_size > used_bytes ? capacity.st_size - used_bytes : 0;
+    }
+    return result;
+}
 
 static char frozen_directory[PATH_MAX];
 static int changes_left;

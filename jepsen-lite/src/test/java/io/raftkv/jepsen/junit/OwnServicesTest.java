@@ -25,6 +25,8 @@ class OwnServicesTest {
             throwingJob       | job threw                  | IndexOutOfBoundsException
             neverWorkingJob   | job never did its work     | no such report
             throwingListener  | a listener threw           | not me
+            ruleChangedEarly  | violation: linearizable    | not linearizable
+            hastyUpgrade      | unknown: upgrade           | version 2 was not tested
             """)
     void bugIsFoundAndNamed(String method, String finding, String cause) {
         assertThat(run(method).message()).contains(finding, cause);
@@ -43,7 +45,7 @@ class OwnServicesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"allowedClock", "onDisk"})
+    @ValueSource(strings = {"allowedClock", "onDisk", "versionedUpgrade"})
     void correctServicePasses(String method) {
         assertThat(run(method).last().getThrowable()).isEmpty();
     }

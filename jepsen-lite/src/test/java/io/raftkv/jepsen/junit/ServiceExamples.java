@@ -12,6 +12,7 @@ import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.OnDiskState;
 import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.RaftListener;
+import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.service.Leadership;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.sim.ObservedStateMachine;
@@ -340,5 +341,82 @@ class ServiceExamples {
         run(test, "none", clients(test, Tokens::new).whileLeader(leader -> {
             throw new IOException("no such report");
         }));
+    }
+
+    /** Adds ten instead of one from this version on. Version 2 saves a longer number. */
+    static final class Steps implements VersionedState<Long>, Queryable<Long> {
+        private final int maxVersion;
+        private final int changedFrom;
+        private int version = 1;
+        private long value;
+
+        Steps(int maxVersion, int changedFrom) {
+            this.maxVersion = maxVersion;
+            this.changedFrom = changedFrom;
+        }
+
+        @Override
+        public int maxVersion() {
+            return maxVersion;
+        }
+
+        @Override
+        public void useVersion(int inForce) {
+            version = inForce;
+        }
+
+        @Override
+        public void migrate(int toVersion) {
+            value *= 10;
+        }
+
+        @Override
+        public Long apply(ByteBuffer command, Context context) {
+            value += context.version() >= changedFrom ? 10 : 1;
+            return value;
+        }
+
+        @Override
+        public Long query(ByteBuffer question) {
+            return value;
+        }
+
+        @Override
+        public void save(DataOutput out) throws IOException {
+            if (version == 1) {
+                out.writeInt((int) value);
+            } else {
+                out.writeLong(value);
+            }
+        }
+
+        @Override
+        public void load(DataInput in) throws IOException {
+            value = version == 1 ? in.readInt() : in.readLong();
+        }
+    }
+
+    private static void upgrade(SimulatedTest test, int changedFrom, Duration time) {
+        test.clientsOfState(() -> new Steps(1, 2))
+                .runAgainstItself(random -> random.nextBoolean()
+                        ? Command.of("add", 1L, ByteBuffer.allocate(1))
+                        : Command.query("read", null, ByteBuffer.allocate(0)));
+        test.runFor(Duration.ofSeconds(3));
+        test.rollingUpgrade(() -> new Steps(2, changedFrom), time);
+    }
+
+    @ClusterTest(seeds = 2, shrinkSeconds = 0)
+    void versionedUpgrade(SimulatedTest test) {
+        upgrade(test, 2, Duration.ofSeconds(10));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void ruleChangedEarly(SimulatedTest test) {
+        upgrade(test, 1, Duration.ofSeconds(10));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void hastyUpgrade(SimulatedTest test) {
+        upgrade(test, 2, Duration.ofMillis(10));
     }
 }

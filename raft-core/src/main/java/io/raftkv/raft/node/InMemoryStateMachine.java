@@ -9,6 +9,7 @@ import io.raftkv.raft.storage.CurrentFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.DiskFile;
 import io.raftkv.raft.storage.DiskFiles;
+import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.StorageException;
 import java.io.BufferedInputStream;
 import java.io.DataInput;
@@ -54,7 +55,8 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
         /**
          * Changes the state. The result must depend only on the state and the command, not on a clock, randomness or
          * I/O. This method must not wait for the node. If it throws, this server stops, because the same command would
-         * fail again after a restart and on every other server. Answer an invalid command with a result that says so.
+         * fail again after a restart and on every other server. Answer an invalid command with a result that says so. A
+         * {@link VersionedState} also learns the index of the command, and may throw checked exceptions.
          *
          * @param command from its position to its limit; it may be read in any way, but must not be changed
          * @return the result for the client that proposed the command
@@ -82,6 +84,9 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
 
     private final CheckedFile file;
     private final AtomicLong copies = new AtomicLong();
+
+    /** The size of the state when it was last saved or loaded. */
+    private volatile long storedBytes;
 
     /**
      * Loads the last saved state. That state is durable when this constructor returns.
@@ -115,14 +120,85 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
             throw failed("loading", e);
         }
         durableIndex = appliedIndex;
+        runner.markDurable(runner.header());
         inbox.discardUpTo(appliedIndex);
     }
 
     @Override
     long store() throws IOException {
         var index = new AtomicLong();
-        file.write(out -> index.set(saveWithIndex(out)));
+        if (space.isShortFor(storedBytes)
+                || !space.postponement().isEmpty()) { // then an attempt in vain would displace the log
+            var counted = new ChunkedOutput((chunk, offset) -> {});
+            var unused = saveWithIndex(counted);
+            space.require(
+                    FreeSpace.Use.CHECKPOINT,
+                    0,
+                    counted.passedBytes() + counted.rest().remaining());
+        }
+        file.write(out -> {
+            var sink = new BudgetedSink(
+                    FreeSpace.Use.CHECKPOINT,
+                    (chunk, offset) -> out.write(chunk.array(), chunk.arrayOffset(), chunk.remaining()));
+            var chunks = new ChunkedOutput(sink);
+            index.set(sink.saveTo(chunks));
+            storedBytes = chunks.passedBytes() + chunks.rest().remaining();
+            sink.accept(chunks.rest(), chunks.passedBytes());
+        });
         return index.get();
+    }
+
+    @Override
+    public long checkpointBytes() {
+        return storedBytes;
+    }
+
+    @Override
+    long installationBytes(long snapshotBytes) {
+        return snapshotBytes;
+    }
+
+    /** Asks for the space of each chunk, because the size of a state is known only when it has been saved. */
+    private final class BudgetedSink implements ChunkedOutput.Sink {
+        private final FreeSpace.Use use;
+        private final ChunkedOutput.Sink target;
+
+        /** Passes through the state's save method, which may wrap or swallow it. */
+        private StorageException.@Nullable NoSpace full;
+
+        BudgetedSink(FreeSpace.Use use, ChunkedOutput.Sink target) {
+            this.use = use;
+            this.target = target;
+        }
+
+        @Override
+        public void accept(ByteBuffer chunk, long offset) throws IOException {
+            try {
+                space.require(use, offset, chunk.remaining());
+            } catch (StorageException.NoSpace e) {
+                full = e;
+                throw e;
+            }
+            target.accept(chunk, offset);
+        }
+
+        /** Saves the state into a stream that leads here, and returns its index. */
+        long saveTo(ChunkedOutput out) throws IOException {
+            try {
+                long index = saveWithIndex(out);
+                requireNoRefusal();
+                return index;
+            } catch (IOException | RuntimeException e) {
+                requireNoRefusal();
+                throw e;
+            }
+        }
+
+        private void requireNoRefusal() {
+            if (full != null) {
+                throw full;
+            }
+        }
     }
 
     @Override
@@ -168,7 +244,9 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
 
     @Override
     public void importFrom(InputStream in) throws IOException {
-        load(in);
+        var buffered = new BufferedInputStream(in);
+        runner.use(StateHeader.readFrom(buffered));
+        load(buffered);
     }
 
     /** The applied index followed by the state, copied together between two batches (known bug applied-index-apart). */
@@ -185,13 +263,18 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
             @Override
             public void close() {} // the state may call it
         };
+        storedBytes = content.available();
         long index = new DataInputStream(in).readLong();
+        var versions = StateHeader.readFrom(in);
         in.mark(HEADER_BYTES);
         var header = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
         in.reset();
         synchronized (memory) {
             isConsistent = false;
-            load(in);
+            runner.withoutQueries(() -> {
+                runner.use(versions);
+                load(in);
+            });
             // This library's headers differ only in their last byte. A state that reads such a header as its own data
             // leaves bytes unread.
             if (in.available() > 0
@@ -252,38 +335,27 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
     private final class SavedState implements Snapshot {
         private final String path = DIRECTORY + "/" + COPY_PREFIX + copies.incrementAndGet();
         private final SnapshotId id = new SnapshotId();
-        private final ChunkedOutput bytes = new ChunkedOutput(this::spill);
+        private final BudgetedSink sink = new BudgetedSink(FreeSpace.Use.SNAPSHOT, this::spill);
+        private final ChunkedOutput bytes = new ChunkedOutput(sink);
         private final SnapshotManifest manifest;
         private @Nullable DiskFile copy;
 
-        /** Passes through the state's save method, which may wrap or swallow it. */
-        private StorageException.@Nullable NoSpace full;
-
         SavedState() {
             try {
-                long index = saveWithIndex(bytes);
-                if (full != null) {
-                    throw full;
-                }
+                long index = sink.saveTo(bytes);
                 var content = new SnapshotFile(
                         NAME, bytes.passedBytes() + bytes.rest().remaining());
                 manifest = new SnapshotManifest(id.endWith(bytes.rest()), index, List.of(content));
             } catch (IOException e) {
                 close();
-                throw full == null ? failed("saving", e) : full;
+                throw failed("saving", e);
             } catch (RuntimeException e) {
                 close();
-                throw full == null ? e : full;
+                throw e;
             }
         }
 
         private void spill(ByteBuffer chunk, long offset) throws IOException {
-            try {
-                requireSpaceFor("the rest of the snapshot", LEFT_FREE_BYTES);
-            } catch (StorageException.NoSpace e) {
-                full = e;
-                throw e;
-            }
             if (copy == null) {
                 copy = disk.create(path);
             }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * checkpoint, and applies the later commands again. The library fsyncs, checks, transfers and installs the checkpoints.
  *
  * <p>Called by one thread at a time, but not always the same one. If {@code apply} or {@code open} throws, this server stops, and so
- * it does if it cannot make the checkpoint that lets it compact its log. Other code may use its files only in a query,
+ * it does if a periodic checkpoint fails although the disk has space. Other code may use its files only in a query,
  * because the state may be closed and replaced at any other time.
  *
  * @param <R> the result of a command
@@ -40,7 +40,10 @@ public interface OnDiskState<R> extends InMemoryStateMachine.State<R> {
     /** Closes all files. Called once after each successful {@link #open}. */
     void close() throws Exception;
 
-    /** Writes fields that are not in the files, with each checkpoint; by default none. Servers compare only these. */
+    /**
+     * Writes fields that are not in the files, with each checkpoint; by default none. Servers can compare only these, because equal
+     * databases have different files. So write a checksum of your data here.
+     */
     @Override
     default void save(DataOutput out) throws IOException {}
 

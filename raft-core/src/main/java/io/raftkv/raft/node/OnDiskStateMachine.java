@@ -8,13 +8,18 @@ import io.raftkv.raft.storage.CurrentFile;
 import io.raftkv.raft.storage.DirectorySnapshot;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.DiskFiles;
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.StorageException;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +39,8 @@ import org.slf4j.LoggerFactory;
 final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
     private static final Logger LOG = LoggerFactory.getLogger(StoredStateMachine.class);
 
+    private static final int CAUTIOUS_ATTEMPTS = 30;
+
     /** A method of the state. */
     private interface Call {
         void run() throws Exception;
@@ -52,6 +59,14 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
     private long currentNumber;
     private long temporaries;
     private boolean isOpen;
+    private boolean hasLinks;
+
+    /** The free space with which a checkpoint has run out of space, although it was expected to fit. */
+    private long insufficientBytes;
+
+    /** For how many more attempts that counts. The cause may have been another program. */
+    private int cautiousAttempts;
+
     private volatile boolean isClosed;
 
     OnDiskStateMachine(Disk disk, State<R> state) {
@@ -92,37 +107,53 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
                 deleteOtherCheckpoints();
             }
             reopen(current);
+            hasLinks = DiskFiles.pathOf(disk, DIRECTORY) != null && DiskFiles.hasLinks(work);
         } catch (IOException e) {
             throw failed("opening", e);
         }
         durableIndex = appliedIndex;
+        runner.markDurable(runner.header());
         inbox.discardUpTo(appliedIndex);
     }
 
     /** Replaces the state by that of a checkpoint, or by a new one. */
     private void reopen(@Nullable Checkpoint checkpoint) throws IOException {
         synchronized (memory) {
-            closeState();
-            DiskFiles.deleteTree(live);
-            Files.createDirectories(live);
-            if (checkpoint != null) {
-                checkpoint.unpackTo(live);
-            }
-            call("open", () -> onDisk.open(live));
-            isOpen = true;
-            if (checkpoint != null) {
-                try (var in = DiskFiles.read(checkpoint.disk(), Checkpoint.MEMORY)) {
-                    loadAll(in);
+            runner.withoutQueries(() -> {
+                closeState();
+                DiskFiles.deleteTree(live);
+                Files.createDirectories(live);
+                if (checkpoint == null) {
+                    openState();
+                } else {
+                    restore(checkpoint);
                 }
-                appliedIndex = checkpoint.index();
-            }
+            });
             isConsistent = true;
         }
     }
 
+    private void restore(Checkpoint checkpoint) throws IOException {
+        try (var in = new BufferedInputStream(DiskFiles.read(checkpoint.disk(), Checkpoint.MEMORY))) {
+            runner.use(StateHeader.readFrom(in)); // first, so that no program opens files that are too new for it
+            checkpoint.unpackTo(live);
+            openState();
+            loadAll(in);
+        }
+        appliedIndex = checkpoint.index();
+    }
+
+    private void openState() throws IOException {
+        call("open", () -> onDisk.open(live));
+        isOpen = true;
+    }
+
     /** Without this check, a state that lacks the sessions of the others would apply their headers as commands. */
     private void loadAll(InputStream in) throws IOException {
-        load(in);
+        load(new FilterInputStream(in) {
+            @Override
+            public void close() {} // the state may call it
+        });
         if (in.available() > 0) {
             throw new IOException(
                     "the state's load method reads less than was saved; if other servers wrap their state in"
@@ -148,6 +179,58 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
         return Files.createDirectory(work.resolve("checkpoint-" + ++temporaries));
     }
 
+    /** A state that has linked files into its last checkpoint is expected to do so again, and any other to copy them all. */
+    @Override
+    public long checkpointBytes() {
+        synchronized (files) {
+            long bytes = current != null && current.copiedBytes() < current.bytes()
+                    ? copiedAgain(current)
+                    : DiskFiles.bytesBelow(live)
+                            + (current == null ? 0 : current.items().getFirst().bytes());
+            return Math.max(hasLinks ? bytes : 2 * bytes, cautiousAttempts > 0 ? insufficientBytes : 0);
+        }
+    }
+
+    /** The present size of the files that a checkpoint has copied. */
+    private long copiedAgain(Checkpoint last) {
+        return last.items().stream()
+                .filter(item -> !item.isImmutable())
+                .mapToLong(item -> Math.max(
+                        item.bytes(), live.resolve(item.path()).toFile().length()))
+                .sum();
+    }
+
+    /** The received files become the checkpoint, and are unpacked only when the former state is deleted. */
+    @Override
+    long installationBytes(long snapshotBytes) {
+        long freed = DiskFiles.bytesBelow(live) + (current == null ? 0 : current.copiedBytes());
+        return (hasLinks ? 0 : snapshotBytes) + Math.max(0, snapshotBytes - freed);
+    }
+
+    /** Takes a checkpoint within the disk's budget. */
+    private Checkpoint take(Path target, FreeSpace.Use use) throws IOException {
+        long available = space.availableBytes();
+        cautiousAttempts = Math.max(0, cautiousAttempts - 1);
+        var reservation = space.reserve(use, checkpointBytes());
+        try (reservation) {
+            Checkpoint taken = take(target);
+            cautiousAttempts = 0;
+            return taken;
+        } catch (IOException e) {
+            // Each database reports a full disk in its own way, and may have deleted its partial copy already.
+            DiskFiles.deleteUnused(target);
+            if (!space.isShortFor(DiskFiles.bytesBelow(live))) {
+                throw e;
+            }
+            insufficientBytes = available;
+            cautiousAttempts = CAUTIOUS_ATTEMPTS;
+            var full = new StorageException.NoSpace("a checkpoint failed on the nearly full disk of data directory "
+                    + disk.describe() + ": " + FileTrouble.reason(e) + ". Free some space, or enlarge the disk");
+            full.initCause(e);
+            throw full;
+        }
+    }
+
     /** Commands wait only for the state, and not for the checksums. */
     private Checkpoint take(Path target) throws IOException {
         Path written = target.resolve("files");
@@ -164,9 +247,10 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
 
     @Override
     long store() throws IOException {
+        space.require(FreeSpace.Use.CHECKPOINT, 0, 1); // even a directory needs space
         Path temporary = newTemporary();
         try {
-            Checkpoint taken = take(temporary);
+            Checkpoint taken = take(temporary, FreeSpace.Use.CHECKPOINT);
             makeCurrent(taken);
             return taken.index();
         } finally {
@@ -196,35 +280,59 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
         }
     }
 
-    /** Returns the directory of a new checkpoint. All its files are read once, or damage would spread to others. */
-    private Path takeForOthers() throws IOException {
+    /** Fills an empty directory. */
+    private interface Source {
+        Checkpoint putInto(Path directory) throws IOException;
+    }
+
+    /** Returns the directory of a checkpoint. All its files are read once, or damage would spread to others. */
+    private Path forOthers(FreeSpace.Use use, Source source) throws IOException {
+        space.require(use, 0, 1);
         Path temporary;
         synchronized (files) {
-            requireSpaceFor("a checkpoint", LEFT_FREE_BYTES + (current == null ? 0 : current.copiedBytes()));
             temporary = newTemporary();
         }
         try {
             Checkpoint taken;
             synchronized (files) {
-                taken = take(temporary);
+                taken = source.putInto(temporary);
             }
             var unused = taken.verified();
             return temporary;
         } catch (IOException | RuntimeException e) {
-            try {
-                requireOpen(); // closing deletes the files, which is no damage
-                requireSpaceFor("the rest of the checkpoint", LEFT_FREE_BYTES); // the state may have grown
-            } finally {
-                DiskFiles.deleteUnused(temporary);
-            }
+            DiskFiles.deleteUnused(temporary);
+            requireOpen(); // closing deletes the files, which is no damage
             throw e;
         }
     }
 
     @Override
     public Snapshot snapshot() {
+        return snapshotOf(directory -> take(directory, FreeSpace.Use.SNAPSHOT));
+    }
+
+    /** Links the durable checkpoint, so that a transfer needs no copy of its own. */
+    @Override
+    Snapshot smallestSnapshot() {
+        synchronized (files) {
+            if (!hasLinks) {
+                return snapshot();
+            }
+            try {
+                persist();
+            } catch (StorageException.NoSpace full) {
+                if (current == null) {
+                    throw full;
+                }
+                // The log still has all entries after the last checkpoint.
+            }
+            return snapshotOf(directory -> Objects.requireNonNull(current).storeIn(DiskFiles.at(directory)));
+        }
+    }
+
+    private Snapshot snapshotOf(Source source) {
         try {
-            Path directory = takeForOthers();
+            Path directory = forOthers(FreeSpace.Use.SNAPSHOT, source);
             var taken = Checkpoint.open(DiskFiles.at(directory));
             return new DirectorySnapshot(
                     directory, new SnapshotManifest(taken.id(), taken.index(), DirectorySnapshot.files(directory)));
@@ -251,7 +359,7 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
 
     @Override
     public void exportTo(OutputStream out) throws IOException {
-        Path directory = takeForOthers();
+        Path directory = forOthers(FreeSpace.Use.BACKUP, target -> take(target, FreeSpace.Use.BACKUP));
         try {
             Checkpoint.open(DiskFiles.at(directory)).writeTo(out);
         } finally {
@@ -274,6 +382,7 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
 
     @Override
     public void close() {
+        super.close();
         synchronized (files) {
             if (!isClosed) {
                 isClosed = true;

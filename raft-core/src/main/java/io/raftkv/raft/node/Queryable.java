@@ -16,4 +16,13 @@ public interface Queryable<R> {
      * @param question from its position to its limit
      */
     R query(ByteBuffer question);
+
+    /**
+     * Whether a {@code RaftServer} may run up to 16 queries at once, while the state applies commands or is saved. A query may then be
+     * slow. It must see every command whose {@code apply} has returned, and no part of a command, as a transaction of a database does.
+     * Loading, migrating and closing the state still wait for all queries. Must be constant.
+     */
+    default boolean allowsConcurrentQueries() {
+        return false;
+    }
 }

@@ -104,7 +104,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** The node has stopped or is stopping. The request had no effect. */
+    /** The node has stopped or is stopping, or its state differs from that of a majority. The request had no effect. */
     public static sealed class Stopped extends RaftException {
         private static final long serialVersionUID = 1;
 

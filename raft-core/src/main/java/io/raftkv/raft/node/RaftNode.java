@@ -71,6 +71,10 @@ public final class RaftNode<R> implements AutoCloseable {
                 config.storage());
         try {
             this.metrics = new RaftMetrics(registry);
+            metrics.countRefusals(storage.freeSpace());
+            if (stateMachine instanceof StoredStateMachine<R> stored) {
+                stored.space = storage.freeSpace();
+            }
             this.countFailedProposal = metrics::proposalFailed;
             this.pipeline = new Pipeline<>(config, environment, storage, stateMachine, metrics, shutdown::fail);
         } catch (RuntimeException | Error e) {
@@ -96,6 +100,9 @@ public final class RaftNode<R> implements AutoCloseable {
             throw e;
         }
         try {
+            if (stateMachine instanceof StoredStateMachine<R> stored) {
+                stored.runner.persistWith(node::persist);
+            }
             node.pipeline.start();
         } catch (RuntimeException | Error e) { // such as a port in use
             node.close();
@@ -127,7 +134,7 @@ public final class RaftNode<R> implements AutoCloseable {
         long expectedTerm = fence.termAt(pipeline.listeners());
         var answer = new ObservedAnswer<R>(observer, countFailedProposal, expectedTerm);
         var payload = Payloads.copyOf(command).asReadOnlyBuffer();
-        return submit(new ClientRequests.Arrival.OfProposal<>(payload, answer), answer);
+        return submitToState(new ClientRequests.Arrival.OfProposal<>(payload, answer), answer);
     }
 
     /**
@@ -145,7 +152,7 @@ public final class RaftNode<R> implements AutoCloseable {
     /** Like {@link #read()}, and tells {@code observer} how far the read has come. */
     public CompletableFuture<Long> read(RequestObserver observer) {
         var answer = new ObservedAnswer<Long>(observer, () -> {}, /* expectedTerm= */ 0);
-        return submit(new ClientRequests.Arrival.OfRead<>(answer, /* isQuery= */ false), answer);
+        return submitToState(new ClientRequests.Arrival.OfRead<>(answer, /* isQuery= */ false), answer);
     }
 
     /**
@@ -162,7 +169,7 @@ public final class RaftNode<R> implements AutoCloseable {
         // Attached before the request is queued, so it runs on the applier, which completes every successful query.
         var answer = readable.thenApply(
                 index -> stateMachine instanceof OnDiskStateMachine<R> onDisk ? onDisk.ask(question) : question.get());
-        return submit(new ClientRequests.Arrival.OfRead<>(readable, /* isQuery= */ true), answer);
+        return submitToState(new ClientRequests.Arrival.OfRead<>(readable, /* isQuery= */ true), answer);
     }
 
     /**
@@ -196,7 +203,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * RaftNodeConfig#persistEvery()}. A follower that lags behind may then need a snapshot. Returns at once.
      *
      * @return completes when all commands that this server had applied before the call are durable in its state, with {@link
-     *     StateMachine#durableIndex}; or fails with {@link RaftException.Stopped}
+     *     StateMachine#durableIndex}; or fails with {@link RaftException.DiskFull} or {@link RaftException.Stopped}
      */
     public CompletableFuture<Long> makeDurable() {
         return forCaller(pipeline.persist());
@@ -221,6 +228,17 @@ public final class RaftNode<R> implements AutoCloseable {
             throw new IllegalArgumentException("fromIndex must be at least 1, not " + fromIndex);
         }
         return pipeline.readLog(fromIndex, maxBytes);
+    }
+
+    /** A node whose state has diverged still votes and replicates, because its log is intact. */
+    private <T> CompletableFuture<T> submitToState(ClientRequests.Arrival<R> request, CompletableFuture<T> answer) {
+        if (stateMachine instanceof StoredStateMachine<R> stored && stored.hasDiverged()) {
+            request.answer()
+                    .completeExceptionally(
+                            new RaftException.Stopped("the server does not answer: " + stored.divergence()));
+            return forCaller(answer);
+        }
+        return submit(request, answer);
     }
 
     /**
@@ -283,7 +301,7 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Why this server's disk has too little free space for writes, as a message for the operator; empty while there is enough.
+     * Why this server's disk has too little free space for writes or a checkpoint, as a message for the operator; empty while there is enough.
      * Writes may also be refused because of the disks of other servers.
      */
     public String diskShortage() {
@@ -345,6 +363,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * node is closed, even if another thread is closing it, and so waits while the state machine is at work. Must not be
      * called from an action that depends on a future of this node: such actions run on the loops that this method waits for.
      * Then waits up to 10 s for the end of the leader's jobs.
+     *
+     * <p>A {@link StoredStateMachine} is saved, so that the next start applies no command again. If that fails, an error is logged.
      */
     @Override
     public void close() {
@@ -359,17 +379,30 @@ public final class RaftNode<R> implements AutoCloseable {
         }
     }
 
+    /** A leader's job that closes its node is interrupted for it, and that would close the files of the state. */
+    private static void outsideJob(Runnable work) {
+        if (Fence.current().equals(Fence.NONE)) {
+            work.run();
+        } else {
+            CompletableFuture.runAsync(work, Thread.ofPlatform().name("raft-close")::start)
+                    .join();
+        }
+    }
+
     private void closeParts() {
         try {
             environment.transport().close();
             try (storage) {
                 pipeline.close(shutdown.reason());
+                if (stateMachine instanceof StoredStateMachine<R> stored && !shutdown.hasFailed()) {
+                    outsideJob(stored::saveAtShutdown);
+                }
             }
         } finally {
             if (stateMachine instanceof OnDiskStateMachine) {
                 Uninterrupted.run(pipeline.listeners()::awaitJobs); // they may still use its files
             }
-            closeIfOwned(stateMachine);
+            outsideJob(() -> closeIfOwned(stateMachine));
             metrics.removeGauges();
             shutdown.markClosed();
             pipeline.wipedServer().stop(shutdown.reason()); // last, because a dependent action may call this method

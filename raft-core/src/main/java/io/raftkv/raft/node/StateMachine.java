@@ -68,7 +68,11 @@ public interface StateMachine<R> {
     /** The index of the last command that would still be applied after a crash now. Any thread may call it. */
     long durableIndex();
 
-    /** Makes the state at some moment during this call durable, and advances {@link #durableIndex} accordingly. */
+    /**
+     * Makes the state at some moment during this call durable, and advances {@link #durableIndex} accordingly.
+     *
+     * @throws StorageException.NoSpace if the disk has no free space for it; the node asks again later
+     */
     void persist();
 
     /**

@@ -1,25 +1,33 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.InMemoryStateMachine.Checksum;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
+import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.ChunkedOutput;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.FreeSpace;
+import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.storage.StorageOptions;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A state machine whose state this library stores, in the directory {@code state/} of the node's disk. The state is in memory, or is
@@ -31,13 +39,18 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         permits InMemoryStateMachine, OnDiskStateMachine {
     static final String DIRECTORY = "state";
 
-    /** What a snapshot for another server leaves free for the log. */
-    static final long LEFT_FREE_BYTES = 32 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(StoredStateMachine.class);
 
     private record WantedChecksum(long fromIndex, CompletableFuture<Checksum> result) {}
 
     final Disk disk;
     final SnapshotInbox inbox;
+    final StateRunner<R> runner;
+
+    /** That of the node, once it has started. */
+    volatile FreeSpace space;
+
+    private volatile boolean hasDiverged;
 
     /** Guards the next four fields. Never held during an fsync of the library. */
     final Object memory = new Object();
@@ -63,6 +76,9 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         this.disk = disk;
         this.state = state;
         this.inbox = new SnapshotInbox(disk, DIRECTORY + "/inbox");
+        this.runner = new StateRunner<>(state);
+        this.space = new FreeSpace(disk, new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1, 0));
+        this.hasDiverged = MarkerFile.DIVERGED.isSet(disk);
     }
 
     /**
@@ -83,6 +99,43 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         return state;
     }
 
+    /** What knows the version of the state. */
+    @Internal
+    public StateRunner<R> runner() {
+        return runner;
+    }
+
+    /** The budget of the disk. */
+    @Internal
+    public FreeSpace space() {
+        return space;
+    }
+
+    /** Whether the state is known to differ from that of a majority. Its node then answers nothing, and sends it to nobody. */
+    public boolean hasDiverged() {
+        return hasDiverged;
+    }
+
+    /** Records the result of a comparison durably. */
+    @Internal
+    public void setDiverged(boolean differs) {
+        synchronized (files) {
+            if (differs && !hasDiverged) {
+                hasDiverged = true;
+                LOG.error("this server no longer answers: {}", divergence());
+                MarkerFile.DIVERGED.set(disk);
+            } else if (!differs && hasDiverged) {
+                MarkerFile.DIVERGED.clear(disk);
+                hasDiverged = false;
+                LOG.info("the state no longer differs, so this server answers again directory={}", disk.describe());
+            }
+        }
+    }
+
+    String divergence() {
+        return String.valueOf(MarkerFile.DIVERGED.refusal(disk.describe()).getMessage());
+    }
+
     @Override
     public long appliedIndex() {
         synchronized (memory) {
@@ -96,7 +149,7 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         synchronized (memory) {
             for (var command : commands) {
                 isConsistent = false;
-                answers.add(state.apply(command.payload().duplicate()));
+                answers.add(runner.apply(command));
                 isConsistent = true;
                 appliedIndex = command.index();
                 if (!wanted.isEmpty()) {
@@ -133,7 +186,7 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
             if (each.fromIndex() <= appliedIndex) {
                 var crc = new CRC32C();
                 try (var out = new ChunkedOutput((chunk, offset) -> crc.update(chunk))) {
-                    save(out);
+                    save(runner.header().compared(), out);
                     crc.update(out.rest());
                     savedBytes = out.passedBytes() + out.rest().remaining();
                     each.result().complete(new Checksum(appliedIndex, crc.getValue()));
@@ -144,17 +197,24 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         }
     }
 
-    /** Writes what {@link State#save} writes, between two batches. */
+    /** Writes the header and what {@link State#save} writes, between two batches. */
     void save(OutputStream out) throws IOException {
+        synchronized (memory) {
+            save(runner.header(), out);
+        }
+    }
+
+    private void save(StateHeader header, OutputStream out) throws IOException {
         synchronized (memory) {
             if (!isConsistent) {
                 throw new IOException("the state has failed, or is closed");
             }
+            header.writeTo(new DataOutputStream(out));
             state.save(new DataOutputStream(out));
         }
     }
 
-    /** The bytes have passed their checksum. */
+    /** Loads what follows the header. The bytes have passed their checksum. */
     void load(InputStream in) throws IOException {
         try {
             state.load(new DataInputStream(in));
@@ -176,7 +236,22 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
     public abstract void importFrom(InputStream in) throws IOException;
 
     /** Closes a state on disk, and deletes its working files. A node calls it when it stops, or fails to start. Never throws. */
-    public void close() {}
+    public void close() {
+        runner.endQueries();
+    }
+
+    /** Saves the state of a node that has stopped in order. Never throws. */
+    void saveAtShutdown() {
+        try {
+            persist();
+        } catch (RuntimeException | Error e) {
+            LOG.error(
+                    "the state was not saved at the shutdown. Nothing is lost, but the next start applies the commands after entry {}"
+                            + " again, so its program must have the same rules: {}",
+                    durableIndex,
+                    e.toString());
+        }
+    }
 
     /** Saves the initial state as if it were the result of the log up to this index. */
     void persistAs(long index) {
@@ -195,9 +270,11 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
     public void persist() {
         synchronized (files) {
             try {
+                StateHeader header = runner.header(); // the saved one may be later, but not earlier
                 if (appliedIndex() > durableIndex) {
                     durableIndex = store();
                 }
+                runner.markDurable(header);
             } catch (IOException e) {
                 throw failed("saving", e);
             }
@@ -206,6 +283,27 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
 
     /** Saves the state durably, and returns its index. */
     abstract long store() throws IOException;
+
+    /** An estimate of the free space that {@link #persist} needs now. May look at the state's files. */
+    @Internal
+    public abstract long checkpointBytes();
+
+    /** The free space that installing a snapshot of this size needs, once it has arrived. */
+    abstract long installationBytes(long snapshotBytes);
+
+    /** Like {@link #snapshot}, but it may be as old as the {@link #durableIndex}, and may advance that. */
+    @Internal
+    public Snapshot snapshotForFollower() {
+        if (hasDiverged) {
+            throw new StorageException.NoSpace(divergence()); // the only exception that postpones a snapshot
+        }
+        return smallestSnapshot();
+    }
+
+    /** The snapshot that takes the least space. */
+    Snapshot smallestSnapshot() {
+        return snapshot();
+    }
 
     /** A file that all snapshots of this kind of state have, and no others. */
     abstract String characteristicFile();
@@ -218,9 +316,10 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
                     "it is of another kind of state; give all servers a state in memory, or all one on disk");
         }
         synchronized (files) {
-            var receiver = inbox.receive(manifest);
-            try { // installing makes a copy
-                requireSpaceFor("receiving and installing it", 2 * manifest.totalBytes() - receiver.offset());
+            long bytes = manifest.totalBytes() + installationBytes(manifest.totalBytes());
+            var receiver = new BudgetedReceiver(inbox.receive(manifest), space, bytes);
+            try {
+                receiver.requireSpace();
             } catch (StorageException e) {
                 receiver.close();
                 throw e;
@@ -229,15 +328,31 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         }
     }
 
-    void requireSpaceFor(String purpose, long bytes) {
-        try {
-            if (disk.usableBytes() < bytes) {
-                throw new StorageException.NoSpace(
-                        purpose + " needs " + bytes + " bytes, but the disk of data directory " + disk.describe()
-                                + " has fewer left. Free some space, or enlarge the disk");
-            }
-        } catch (IOException e) {
-            throw failed("finding space for", e);
+    /** An installation cannot be postponed, so its space is checked until the last chunk. */
+    private record BudgetedReceiver(SnapshotReceiver inner, FreeSpace space, long bytes) implements SnapshotReceiver {
+        void requireSpace() {
+            space.require(FreeSpace.Use.SNAPSHOT, offset(), bytes - offset());
+        }
+
+        @Override
+        public long offset() {
+            return inner.offset();
+        }
+
+        @Override
+        public void write(ByteBuffer data) {
+            requireSpace();
+            inner.write(data);
+        }
+
+        @Override
+        public void complete() {
+            inner.complete();
+        }
+
+        @Override
+        public void close() {
+            inner.close();
         }
     }
 
@@ -256,6 +371,8 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
                 throw failed("loading", e);
             }
             durableIndex = lastIncludedIndex;
+            runner.markDurable(runner.header());
+            setDiverged(false);
             inbox.discard();
         }
     }

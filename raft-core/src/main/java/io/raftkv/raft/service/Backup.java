@@ -3,7 +3,9 @@ package io.raftkv.raft.service;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.storage.CheckedFile;
 import io.raftkv.raft.storage.ChunkedOutput;
+import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import java.io.DataInputStream;
@@ -28,12 +30,13 @@ final class Backup {
     private Backup() {}
 
     static void write(Path file, long clusterId, LongSupplier term, StoredStateMachine<?> machine) {
-        var directory = NioDisk.open(file.toAbsolutePath().resolveSibling("."));
+        var directory = NioDisk.open(file.toAbsolutePath().resolveSibling(".")).withPrivateFiles();
         try {
             synchronized (WRITING) {
                 new CheckedFile(directory, "", String.valueOf(file.getFileName()), magicOf(machine)).write(out -> {
                     var data = new DataOutputStream(out);
                     ChunkedOutput.Sink afterHeader = (chunk, offset) -> {
+                        requireSpace(directory, machine.space(), offset, chunk.remaining());
                         if (offset == 0) { // only now is the term at least that of every command in the state
                             data.writeLong(clusterId);
                             data.writeLong(term.getAsLong());
@@ -45,8 +48,20 @@ final class Backup {
                     afterHeader.accept(state.rest(), state.passedBytes());
                 });
             }
+        } catch (StorageException.NoSpace full) {
+            machine.space().countRefusal(FreeSpace.Use.BACKUP);
+            throw full;
         } catch (IOException e) {
             throw new StorageException("the backup " + file + " cannot be written: " + FileTrouble.reason(e), e);
+        }
+    }
+
+    /** The target may be on the server's disk. If it has enough free space, that does not matter. */
+    private static void requireSpace(Disk target, FreeSpace space, long writtenBytes, int nextBytes)
+            throws IOException {
+        if (target.usableBytes() - nextBytes
+                < space.promisedBytes() + space.leftFreeBy(FreeSpace.Use.BACKUP, writtenBytes + nextBytes)) {
+            space.require(FreeSpace.Use.BACKUP, writtenBytes, nextBytes);
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -14,6 +15,7 @@ import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.node.VersionSwitch;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.transport.Addresses;
 import io.raftkv.raft.transport.MembershipCodec;
@@ -25,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +40,9 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
     private final long clusterId;
     private final MeterRegistry registry;
     private final Map<List<Enum<?>>, Timer> timers = new ConcurrentHashMap<>();
+
+    /** The ids of the questions that the state is evaluating. */
+    private final Set<Long> evaluating = ConcurrentHashMap.newKeySet();
 
     /** The transport needs this service before the node can start, so the next fields are set later. */
     private volatile @Nullable RaftNode<?> node;
@@ -76,7 +82,7 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
         } else {
             long begin = System.nanoTime();
             var unused = CompletableFuture.completedFuture(request)
-                    .thenCompose(same -> answer(serving, request))
+                    .thenCompose(same -> answer(serving, request, responses))
                     .exceptionally(failure -> failed(RaftNode.causeOf(failure)))
                     .thenAccept(response -> {
                         RaftStatus status = serving.status();
@@ -104,14 +110,19 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
         responses.onCompleted();
     }
 
-    private CompletableFuture<ClientResponse.Builder> answer(RaftNode<?> serving, ClientRequest request) {
+    private CompletableFuture<ClientResponse.Builder> answer(
+            RaftNode<?> serving, ClientRequest request, StreamObserver<?> call) {
         var response = ClientResponse.newBuilder();
         return switch (request.getRequestCase()) {
             case COMMAND -> propose(request.getCommand().asReadOnlyByteBuffer()).thenApply(response::setResult);
-            case QUESTION -> query(request.getQuestion().asReadOnlyByteBuffer());
+            case QUESTION -> query(request, call);
+            case PROGRESS_OF ->
+                CompletableFuture.completedFuture(
+                        response.setIsEvaluating(evaluating.contains(request.getProgressOf())));
             case STATUS_AFTER_READ ->
                 (request.getStatusAfterRead() ? serving.read() : CompletableFuture.completedFuture(0L))
-                        .thenApply(index -> response.setStatus(ClientCodec.encode(serving.status())));
+                        .thenApply(index -> response.setStatus(ClientCodec.encode(serving.status()))
+                                .setVersion(server == null ? 1 : withSessions().version()));
             case CHANGE ->
                 serving.changeMembers(changeIn(request))
                         .thenApply(members -> response.setConfiguration(ClientCodec.encode(members)));
@@ -142,22 +153,33 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
     }
 
     private CompletableFuture<ByteString> propose(ByteBuffer command) {
-        if (ClientSessions.commandIn(command).filter(command::equals).isPresent()) {
+        if (ClientSessions.commandIn(command).filter(command::equals).isPresent()
+                || VersionSwitch.in(command).isPresent()) {
             throw new IllegalArgumentException("the command belongs to no session");
         }
         return withSessions().node().propose(command).thenApply(ByteString::copyFrom);
     }
 
-    private CompletableFuture<ClientResponse.Builder> query(ByteBuffer question) {
-        return withSessions().query(question).handle((answer, failure) -> {
-            if (failure == null) {
-                return ClientResponse.newBuilder().setResult(ByteString.copyFrom(answer));
+    private CompletableFuture<ClientResponse.Builder> query(ClientRequest request, StreamObserver<?> call) {
+        long id = request.getQuestionId();
+        Runnable begin = () -> {
+            if (call instanceof ServerCallStreamObserver<?> served && served.isCancelled()) {
+                throw new RaftException.TimedOut("the client no longer waits for the answer");
             }
-            Throwable cause = RaftNode.causeOf(failure);
-            return cause instanceof RaftException
-                    ? failed(cause)
-                    : failed(ClientFailure.Kind.QUERY_FAILED, "the query failed: " + cause);
-        });
+            evaluating.add(id);
+        };
+        return withSessions()
+                .query(request.getQuestion().asReadOnlyByteBuffer(), begin)
+                .handle((answer, failure) -> {
+                    evaluating.remove(id);
+                    if (failure == null) {
+                        return ClientResponse.newBuilder().setResult(ByteString.copyFrom(answer));
+                    }
+                    Throwable cause = RaftNode.causeOf(failure);
+                    return cause instanceof RaftException
+                            ? failed(cause)
+                            : failed(ClientFailure.Kind.QUERY_FAILED, "the query failed: " + cause);
+                });
     }
 
     private RaftServer withSessions() {

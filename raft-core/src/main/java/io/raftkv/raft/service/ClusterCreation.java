@@ -4,6 +4,7 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.node.RecoverCluster;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.session.ClientSessions;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +76,8 @@ record ClusterCreation(
 
     void init(ClientSessions state) {
         MarkerFile.INCOMPLETE.requireAbsent(disk); // an empty cluster must not replace an interrupted restore
-        create(() -> new Content(() -> write(state, new LogPosition(1, 1)), null));
+        create(() -> new Content(
+                () -> write(state, new LogPosition(1, 1), fresh -> fresh.beginAt(state.maxVersion())), null));
     }
 
     void restore(ClientSessions state, Path file) {
@@ -99,18 +102,25 @@ record ClusterCreation(
     }
 
     /** Returns the report. */
-    List<String> recover(Supplier<ClientSessions> states, List<Path> directories) {
+    List<String> recover(Supplier<ClientSessions> states, List<Path> directories, Set<String> skipped) {
         var report = new ArrayList<String>();
-        var survivors = new LinkedHashMap<Survivor, ClientSessions>();
+        var survivors = new LinkedHashMap<Survivor, StoredStateMachine<?>>();
         var opened = new ArrayList<StoredStateMachine<?>>();
         try {
             create(() -> {
                 for (Path survivor : directories) {
                     Identity owner = ownerOf(survivor, survivors.keySet());
                     var old = NioDisk.open(survivor);
-                    ClientSessions state = states.get();
-                    opened.add(StoredStateMachine.of(old, state));
-                    survivors.put(Survivor.open(old, owner, opened.getLast()), state);
+                    MarkerFile.DIVERGED.requireAbsent(old);
+                    var machine = StoredStateMachine.of(old, states.get());
+                    opened.add(machine);
+                    PoisonEntries.requireNotApplied(
+                            skipped,
+                            owner.serverId(),
+                            machine.appliedIndex(),
+                            machine.runner().skipped());
+                    machine.runner().skip(skipped);
+                    survivors.put(Survivor.open(old, owner, machine), machine);
                 }
                 return bestOf(survivors, states, report);
             });
@@ -123,7 +133,7 @@ record ClusterCreation(
     }
 
     private Content bestOf(
-            Map<Survivor, ClientSessions> survivors, Supplier<ClientSessions> states, List<String> report) {
+            Map<Survivor, StoredStateMachine<?>> survivors, Supplier<ClientSessions> states, List<String> report) {
         var all = List.copyOf(survivors.keySet());
         var nonces = RecoverCluster.requireOneBootstrap(all);
         Survivor best = RecoverCluster.best(all);
@@ -133,21 +143,31 @@ record ClusterCreation(
                 "the data is that of " + best.identity() + ", up to entry " + last.index() + " of term " + last.term());
         best.roleWarning().ifPresent(report::add);
         var servers = all.stream().map(each -> each.identity().serverId()).collect(Collectors.toSet());
-        ClientSessions state = Objects.requireNonNull(survivors.get(best));
+        StoredStateMachine<?> machine = Objects.requireNonNull(survivors.get(best));
+        machine.runner().skipped().forEach(entry -> report.add("log entry " + entry + " was skipped"));
+        var state = (ClientSessions) machine.state();
         LogPosition position = last.index() == 0 ? new LogPosition(1, 1) : last;
         return new Content(
-                state.partOnDisk().isEmpty() ? () -> write(state, position) : () -> copy(best, states.get(), position),
+                state.partOnDisk().isEmpty()
+                        ? () -> write(state, position, fresh -> fresh.continueFrom(machine.runner()))
+                        : () -> copy(best, states.get(), position),
                 new CreationGuard.Source(best.identity().clusterId(), nonces, servers, best.configuration(), last));
     }
 
-    private void write(ClientSessions state, LogPosition position) {
-        RecoverCluster.fromState(state, disk, identity, new SnapshotMetadata(position, alone()));
+    private void write(ClientSessions state, LogPosition position, Consumer<StateRunner<?>> setVersion) {
+        var machine = StoredStateMachine.of(disk, state);
+        try {
+            setVersion.accept(machine.runner());
+            RecoverCluster.fromStateMachine(machine, identity, new SnapshotMetadata(position, alone()));
+        } finally {
+            machine.close();
+        }
     }
 
     /** A state on disk is bound to the survivor's directory, so a new one receives its checkpoint. */
     private void copy(Survivor survivor, ClientSessions empty, LogPosition position) {
         if (survivor.lastApplied().index() == 0) {
-            write(empty, position);
+            write(empty, position, fresh -> {});
             return;
         }
         var machine = StoredStateMachine.of(disk, empty);

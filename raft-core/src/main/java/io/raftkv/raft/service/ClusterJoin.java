@@ -20,9 +20,11 @@ import java.util.function.Function;
  */
 record ClusterJoin(Identity identity, String address, List<String> contacts, PeerSecurity security) {
 
-    /** Checks that the cluster runs, and that no other server has this one's id. */
-    void check() {
-        ask(client -> client.status().thenApply(status -> isMember(status.configuration())));
+    /** Checks that the cluster runs, and that no other server has this one's id. Returns the application's version there. */
+    int check() {
+        return ask(client -> client.status()
+                .thenApply(status -> isMember(status.configuration()))
+                .thenCompose(isMember -> client.version(/* afterRead= */ false)));
     }
 
     /** The look at the members makes it safe to repeat a change whose outcome is unknown. */
@@ -37,7 +39,7 @@ record ClusterJoin(Identity identity, String address, List<String> contacts, Pee
                 : client.changeMembers(MembershipChange.of(new Step.Join(identity.serverId(), address)));
     }
 
-    private void ask(Function<RaftClient, CompletableFuture<?>> request) {
+    private <T> T ask(Function<RaftClient, CompletableFuture<T>> request) {
         var others =
                 contacts.stream().filter(contact -> !contact.equals(address)).toList();
         if (others.isEmpty()) {
@@ -45,7 +47,7 @@ record ClusterJoin(Identity identity, String address, List<String> contacts, Pee
                     + " has no data, and knows no other server to join;" + " if the cluster is new, call init first");
         }
         try (var client = new RaftClient(identity.clusterId(), others, security, Session.DEFAULT_TIMEOUT)) {
-            request.apply(client).join();
+            return request.apply(client).join();
         } catch (CompletionException e) {
             Throwable cause = RaftNode.causeOf(e);
             throw new IllegalStateException(

@@ -1,6 +1,7 @@
 package io.raftkv.raft.service;
 
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -139,17 +142,49 @@ final class Endpoints {
             long least = Math.max(minAttemptTimeout.toNanos(), MIN_ATTEMPT_TIMEOUT.toNanos());
             timeLimit = Math.min(maxTimeoutNanos, Math.max(least, Math.min(timeoutNanos, timeLeft.toNanos())));
         }
+        var attempt = new Attempt(address, timeLimit, new CompletableFuture<>());
+        if (request.hasQuestion() && timeLimit < timeLeft.toNanos()) {
+            long id = ThreadLocalRandom.current().nextLong();
+            attempt.limitUnlessEvaluated(
+                    id, channel, send(channel, request.setQuestionId(id), timeLeft.toNanos(), attempt));
+        } else {
+            var unused = send(channel, request, timeLimit, attempt);
+        }
+        return attempt.outcome;
+    }
+
+    private ClientCall<?, ?> send(
+            ManagedChannel channel,
+            ClientRequest.Builder request,
+            long nanos,
+            StreamObserver<ClientResponse> observer) {
         var options = CallOptions.DEFAULT
-                .withDeadlineAfter(timeLimit, TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
                 .withMaxInboundMessageSize(Integer.MAX_VALUE)
                 .withExecutor(Thread::startVirtualThread);
-        var outcome = new CompletableFuture<ClientResponse>();
         // In the root context, or the end of a gRPC call that this thread serves would cancel this one.
-        Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
-                channel.newCall(RaftClientsGrpc.getCallMethod(), options),
-                request.setClusterId(clusterId).build(),
-                new Attempt(address, timeLimit, outcome)));
-        return outcome;
+        Context former = Context.ROOT.attach();
+        try {
+            var call = channel.newCall(RaftClientsGrpc.getCallMethod(), options);
+            ClientCalls.asyncUnaryCall(call, request.setClusterId(clusterId).build(), observer);
+            return call;
+        } finally {
+            Context.ROOT.detach(former);
+        }
+    }
+
+    /** Receives whether a server is evaluating a question. An earlier release refuses to say, which counts as no. */
+    private record Progress(AtomicBoolean isEvaluating) implements StreamObserver<ClientResponse> {
+        @Override
+        public void onNext(ClientResponse response) {
+            isEvaluating.set(response.getIsEvaluating());
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
     }
 
     private final class Attempt implements StreamObserver<ClientResponse> {
@@ -161,6 +196,39 @@ final class Endpoints {
             this.address = address;
             this.timeLimit = timeLimit;
             this.outcome = outcome;
+        }
+
+        /**
+         * Ends a query at the time limit, unless its server has confirmed halfway that it is evaluating it. The limit then begins anew,
+         * because another server would need as long, and would hold up its commands, too.
+         */
+        void limitUnlessEvaluated(long id, ManagedChannel channel, ClientCall<?, ?> query) {
+            ifUnansweredAfter(timeLimit / 2, () -> {
+                var isEvaluating = new AtomicBoolean();
+                var unused = send(
+                        channel,
+                        ClientRequest.newBuilder().setProgressOf(id),
+                        timeLimit / 2,
+                        new Progress(isEvaluating));
+                ifUnansweredAfter(timeLimit / 2, () -> {
+                    if (isEvaluating.get()) {
+                        limitUnlessEvaluated(id, channel, query);
+                    } else {
+                        onError(Status.DEADLINE_EXCEEDED.asException());
+                        query.cancel("the attempt has timed out", null);
+                    }
+                });
+            });
+        }
+
+        private void ifUnansweredAfter(long nanos, Runnable action) {
+            var unused = outcome.handle((response, failure) -> false)
+                    .completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS)
+                    .thenAccept(isLate -> {
+                        if (isLate) {
+                            Thread.startVirtualThread(action);
+                        }
+                    });
         }
 
         @Override
@@ -175,7 +243,9 @@ final class Endpoints {
 
         @Override
         public void onError(Throwable failure) {
-            outcome.completeExceptionally(failed(address, timeLimit, Status.fromThrowable(failure)));
+            if (!outcome.isDone()) {
+                outcome.completeExceptionally(failed(address, timeLimit, Status.fromThrowable(failure)));
+            }
         }
 
         @Override

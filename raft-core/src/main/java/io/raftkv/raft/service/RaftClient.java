@@ -116,7 +116,7 @@ public final class RaftClient implements AutoCloseable {
 
     /**
      * Asks the state, which must be {@link Queryable}. The answer is linearizable, and needs no log entry. An exception of
-     * the state arrives as {@code IllegalStateException}.
+     * the state arrives as {@code IllegalStateException}. The query is not repeated while a server confirms that it is evaluating it.
      */
     public CompletableFuture<ByteBuffer> query(ByteBuffer question) {
         var request = ClientRequest.newBuilder().setQuestion(ByteString.copyFrom(question.duplicate()));
@@ -134,6 +134,19 @@ public final class RaftClient implements AutoCloseable {
     /** The members, with every change that was complete before this call. One that is in progress may show, too. */
     public CompletableFuture<Configuration> members() {
         return status(true).thenApply(RaftStatus::configuration);
+    }
+
+    /**
+     * The {@linkplain io.raftkv.raft.node.VersionedState application's version} in force. It never decreases, so a command that needs it
+     * can be proposed from then on. Needs a majority.
+     */
+    public CompletableFuture<Integer> version() {
+        return version(/* afterRead= */ true);
+    }
+
+    CompletableFuture<Integer> version(boolean afterRead) {
+        return read(ClientRequest.newBuilder().setStatusAfterRead(afterRead), timeout)
+                .thenApply(response -> Math.max(1, response.getVersion()));
     }
 
     private CompletableFuture<RaftStatus> status(boolean afterRead) {

@@ -2,8 +2,10 @@ package io.raftkv.raft.service;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.common.Payloads;
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.ApplyException;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.LeaderTransfer;
 import io.raftkv.raft.node.Queryable;
@@ -11,9 +13,11 @@ import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StoredStateMachine;
+import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.node.status.Fence;
 import io.raftkv.raft.session.Backlog;
 import io.raftkv.raft.session.ClientSessions;
@@ -36,8 +40,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -57,6 +64,18 @@ import java.util.stream.Stream;
  * <p>Any thread may call any method. Virtual threads complete the futures, so dependent actions may block.
  */
 public final class RaftServer implements AutoCloseable {
+    private static final int CONCURRENT_QUERIES = 16;
+    private static final Duration MAX_CATCH_UP = Duration.ofSeconds(1);
+
+    /** Platform threads, because slow queries would occupy the carriers of the virtual ones. They end when they are idle. */
+    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
+            CONCURRENT_QUERIES,
+            CONCURRENT_QUERIES,
+            5,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("raft-query").factory());
+
     private final long clusterId;
     private final RaftNode<ByteBuffer> node;
     private final ClientSessions state;
@@ -74,6 +93,7 @@ public final class RaftServer implements AutoCloseable {
             StateComparison comparison,
             MeterRegistry registry) {
         this.clusterId = config.clusterId();
+        readers.allowCoreThreadTimeOut(true);
         this.node = node;
         this.machine = machine;
         this.state = (ClientSessions) machine.state();
@@ -122,10 +142,44 @@ public final class RaftServer implements AutoCloseable {
         return Fence.current().around(answer.exceptionallyComposeAsync(explain, Thread::startVirtualThread));
     }
 
-    /** Asks the state, which must be {@link Queryable}, with the contract of {@link RaftNode#query}. */
+    /**
+     * Asks the state, which must be {@link Queryable}, with the contract of {@link RaftNode#query} or of {@link
+     * Queryable#allowsConcurrentQueries}.
+     */
     public CompletableFuture<ByteBuffer> query(ByteBuffer question) {
+        return query(question, () -> {});
+    }
+
+    /** @param whenItsTurnComes runs directly before the state is asked, and may throw to prevent that */
+    CompletableFuture<ByteBuffer> query(ByteBuffer question, Runnable whenItsTurnComes) {
         ByteBuffer own = Payloads.copyOf(question);
-        return queries.admit(own.remaining(), () -> node.query(() -> state.query(own)));
+        Supplier<ByteBuffer> answer = () -> {
+            whenItsTurnComes.run();
+            return state.query(own);
+        };
+        return queries.admit(
+                own.remaining(), () -> state.allowsConcurrentQueries() ? concurrently(answer) : node.query(answer));
+    }
+
+    private CompletableFuture<ByteBuffer> concurrently(Supplier<ByteBuffer> answer) {
+        return Fence.current()
+                .around(node.read()
+                        .thenApplyAsync(index -> machine.runner().query(answer), readers)
+                        .whenCompleteAsync((result, failure) -> {}, Thread::startVirtualThread));
+    }
+
+    /** The {@linkplain VersionedState version} in force at this server. A command that is proposed now gets this one or a later one. */
+    public int version() {
+        return machine.runner().version();
+    }
+
+    /**
+     * Whether the saved state has every command that this server knows to be committed. After {@link #close}, false means that
+     * saving has failed, or that the server was behind.
+     */
+    public boolean isSaved() {
+        RaftStatus status = node.status();
+        return status.appliedIndex() >= status.commitIndex() && machine.durableIndex() >= machine.appliedIndex();
     }
 
     /** The node, for its status, its listeners, its failure and changes of members. */
@@ -137,7 +191,7 @@ public final class RaftServer implements AutoCloseable {
      * Saves the state with every command that was acknowledged before this call, for {@link Builder#initFromBackup}. Any member can,
      * while a majority runs. Commands wait while a state in memory is written, or one on disk makes a checkpoint.
      *
-     * @param file is replaced atomically, and is durable when the future completes
+     * @param file is replaced atomically, and is durable when the future completes. Only its owner can read it
      * @return fails like {@link #query}, or with a {@link StorageException}
      */
     public CompletableFuture<Void> backup(Path file) {
@@ -150,7 +204,8 @@ public final class RaftServer implements AutoCloseable {
 
     /**
      * Compares what the members' states save after the same command, so equal states must save equal bytes. A difference is logged as
-     * an error, and counted in the meter {@code raft.state.differences}; no server stops. Blocks for some seconds.
+     * an error, and counted in the meter {@code raft.state.differences}. A member that differs from a majority of the voters
+     * refuses commands, queries and backups until a later comparison finds it equal. Blocks for some seconds.
      */
     public StateChecksums compareStates() throws InterruptedException {
         return comparison.compare(node.status().configuration());
@@ -158,19 +213,33 @@ public final class RaftServer implements AutoCloseable {
 
     /**
      * Closes the node. It stays a member, and may be started again. A leader first transfers its leadership, for at most an election
-     * timeout or 2 s, and then waits up to 10 s for its jobs.
+     * timeout or 2 s, and then waits up to 10 s for its jobs. The server takes up to 1 s to apply the rest of its log, and {@linkplain
+     * #isSaved saves} its state.
      */
     @Override
     public void close() {
         leaderTransfer.beforeShutdown().join();
+        Uninterrupted.run(this::applyOwnLog);
         node.close();
         meters.remove();
     }
 
+    /** A follower learns a moment after the client that the last command is committed. */
+    private void applyOwnLog() {
+        long last = node.status().lastLogIndex();
+        long deadline = System.nanoTime() + MAX_CATCH_UP.toNanos();
+        while (node.status().appliedIndex() < last
+                && node.status().leader() != 0
+                && System.nanoTime() - deadline < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
     /**
-     * The settings of a server. Call {@link #join} or {@link #bootstrap}, and then {@link #start}. For one thread.
+     * The settings of a server. Call {@link #join}, and then {@link #start}. For one thread.
      *
-     * <p>Repeated calls of {@code join}, {@code listener}, {@code whileLeader}, {@code meters} and {@code configure...} add up, in their
+     * <p>Repeated calls of {@code join}, {@code listener}, {@code whileLeader}, {@code meters}, {@code skipEntry} and {@code configure...} add up, in their
      * order. Of any other setting, and of {@code bootstrap} and {@code join}, the last one counts, and a warning is logged.
      */
     public static final class Builder {
@@ -180,7 +249,12 @@ public final class RaftServer implements AutoCloseable {
             this.assembly = assembly;
         }
 
-        /** Like {@link #bootstrap(Map)}, for servers with the ids 1, 2, 3 and so on. */
+        /**
+         * Like {@link #bootstrap(Map)}, for servers with the ids 1, 2, 3 and so on.
+         *
+         * @deprecated use {@link #init} once, and {@link #join} at every start
+         */
+        @Deprecated
         public Builder bootstrap(String... addresses) {
             var byId = new TreeMap<Long, String>();
             for (String next : addresses) {
@@ -191,12 +265,14 @@ public final class RaftServer implements AutoCloseable {
 
         /**
          * Forms a new cluster with these servers, each of which must be given the same list. A server that has data uses
-         * the members in its log. One without data first looks for running servers, as {@link #init} does. If a majority of
-         * the list loses its disks while the others are down, it forms a second cluster, so prefer {@code init} and {@link #join}.
+         * the members in its log. One without data first looks for running servers, as {@link #init} does.
          *
          * @param addresses by id, including this server
          * @throws IllegalArgumentException if an address is invalid, or this server is not in the list with its address
+         * @deprecated if a majority of the list loses its disks while the others are down, it forms a second cluster. Use {@link #init}
+         *     once, and {@link #join} at every start
          */
+        @Deprecated
         public Builder bootstrap(Map<Long, String> addresses) {
             addresses.values().forEach(Addresses::parse);
             if (!assembly.address.equals(addresses.get(assembly.identity.serverId()))) {
@@ -301,12 +377,38 @@ public final class RaftServer implements AutoCloseable {
         }
 
         /**
+         * Reads the command of a log entry, while this server is stopped.
+         *
+         * @param entryId from an {@link ApplyException}
+         * @throws IllegalArgumentException if the log has no such entry
+         * @throws StorageException if the directory is damaged or in use
+         */
+        public ByteBuffer readEntry(String entryId) {
+            return PoisonEntries.read(assembly.directory, assembly.nodeConfig(), entryId.strip());
+        }
+
+        /**
+         * Lets {@link #start} or {@link #initFromSurvivors} skip a log entry at which the state throws on every server. Give it to all
+         * of them. The saved state records it, so later starts and new members do not need it. The start fails if this server, or a
+         * running one of those given to {@link #join}, has applied the entry.
+         *
+         * @param entryId from an {@link ApplyException}
+         * @throws IllegalArgumentException if it is no such id
+         */
+        public Builder skipEntry(String entryId) {
+            var unused = ApplyException.indexIn(entryId.strip());
+            assembly.skipped.add(entryId.strip());
+            return this;
+        }
+
+        /**
          * Starts the server, with sessions. If that fails, nothing stays open. An initial member that finds its cluster
          * running waits up to 10 s until it {@linkplain RaftNode#participation takes part}.
          *
          * @param state that of a server that has never run, in memory or {@linkplain io.raftkv.raft.node.OnDiskState on disk}; a saved
          *     state is loaded into it
-         * @throws StorageException if the directory is damaged, incomplete, in use, or belongs to another server
+         * @throws StorageException if the directory is damaged, incomplete, in use, or belongs to another server, or if the state
+         *     does not support the {@linkplain VersionedState version} in force
          * @throws ListenException if the server cannot listen on its address
          * @throws IllegalStateException if it could not join
          */
@@ -327,7 +429,7 @@ public final class RaftServer implements AutoCloseable {
          * {@link #join}. It first asks the addresses given to {@code join}, and listens for members that know this server, for twice
          * the transport's {@code maxBackoff} (2 s).
          *
-         * @param state the initial one
+         * @param state the initial one. A {@link VersionedState} is migrated to its newest version
          * @throws StorageException if the directory has data, or servers with data are running; see {@link #abandonCluster}
          * @throws ListenException if the server cannot listen on its address
          */
@@ -355,13 +457,16 @@ public final class RaftServer implements AutoCloseable {
          * @throws IllegalArgumentException if a survivor has no data, or its cluster is the new one or not that of the others
          */
         public List<String> initFromSurvivors(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
-            return assembly.creation().recover(() -> withSessions(states.get()), List.of(survivors));
+            return assembly.creation().recover(() -> withSessions(states.get()), List.of(survivors), assembly.skipped);
         }
 
         /**
-         * Calls {@link #initFromSurvivors} if the directory is empty, and then starts the server. If it loses its disk while the
-         * other members are down, the same call creates a second cluster, so prefer the separate steps.
+         * Calls {@link #initFromSurvivors} if the directory is empty, and then starts the server.
+         *
+         * @deprecated if the server loses its disk while the other members are down, the same call creates a second cluster. Use the
+         *     separate steps
          */
+        @Deprecated
         public RaftServer recover(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
             if (Identity.of(NioDisk.open(assembly.directory)).isEmpty()) {
                 initFromSurvivors(states, survivors);

@@ -9,6 +9,7 @@ import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.SystemEnvironment;
 import io.raftkv.raft.session.ClientSessions;
@@ -27,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,7 @@ final class ServerAssembly {
     final List<RaftListener> listeners = new ArrayList<>();
     final List<Leadership.Job> jobs = new ArrayList<>();
     final Set<Long> abandoned = new HashSet<>();
+    final Set<String> skipped = new HashSet<>();
     InetSocketAddress listenAddress;
 
     /** The initial members, for a bootstrap. */
@@ -113,13 +117,16 @@ final class ServerAssembly {
     }
 
     ClusterCreation creation() {
-        var known = contacts.isEmpty() ? members.addresses().values() : contacts;
         return new ClusterCreation(
-                identity, address, directory, NioDisk.open(directory), network(List.of()), known, abandoned);
+                identity, address, directory, NioDisk.open(directory), network(List.of()), known(), abandoned);
+    }
+
+    private Collection<String> known() {
+        return contacts.isEmpty() ? members.addresses().values() : contacts;
     }
 
     /** Checks a new server first. Once its node has started, the directory belongs to its ids and members, even if they are wrong. */
-    Disk openDisk() {
+    private Disk openDisk(IntConsumer checkVersion) {
         if (members.equals(Configuration.NONE) && contacts.isEmpty()) {
             throw new IllegalStateException("the server knows no cluster; call bootstrap or join first");
         }
@@ -130,7 +137,7 @@ final class ServerAssembly {
         if (contacts.isEmpty() && !hasTakenPart(disk)) {
             isLate = creation().checkBootstrap(members);
         } else if (Identity.of(disk).isEmpty()) {
-            join().check();
+            checkVersion.accept(join().check());
         }
         return disk;
     }
@@ -166,16 +173,25 @@ final class ServerAssembly {
     /** See {@link RaftServer.Builder#start}. */
     RaftServer startServer(ClientSessions state) {
         var config = nodeConfig();
-        Disk disk = openDisk();
+        // A contact may be behind, so only the leader's snapshot can show that the program is too new.
+        Disk disk = openDisk(version -> StateRunner.requireSupported(version, 1, state.maxVersion()));
         var machine = StoredStateMachine.of(disk, state);
         return orClose(machine::close, () -> {
             var service = new ClientService(config.clusterId(), registry);
-            var comparison = new StateComparison(identity, network(List.of()).security(), machine, registry);
-            var started = startNode(config, disk, machine, service, List.of(comparison));
+            var peers = new StatePeers(identity, network(List.of()).security());
+            var states = new StateService(identity, machine, state);
+            var comparison = new StateComparison(peers, states, machine, registry);
+            PoisonEntries.skip(skipped, machine, peers, known());
+            var started = startNode(config, disk, machine, service, List.of(states));
             var server = orClose(started, () -> new RaftServer(config, started, machine, comparison, registry));
             return orClose(server, () -> {
                 if (comparisonInterval == null || comparisonInterval.isPositive()) {
                     comparison.repeat(started, comparisonInterval);
+                }
+                states.serve(started);
+                if (machine.runner().version() < state.maxVersion()) {
+                    started.addListener(
+                            RaftListener.whileLeader(new ApplicationUpgrade(started, machine.runner(), peers)));
                 }
                 jobs.forEach(job -> started.addListener(ServerLeadership.listener(server, job)));
                 service.serve(started, server);
@@ -194,12 +210,16 @@ final class ServerAssembly {
 
     /** See {@link RaftServer.Builder#startNode}. */
     <R> RaftNode<R> startNode(Function<Disk, StateMachine<R>> stateMachine) {
+        if (!skipped.isEmpty()) {
+            throw new IllegalStateException(
+                    "skipEntry needs a server; use start, or let the state machine ignore the entry");
+        }
         if (!jobs.isEmpty()) {
             throw new IllegalStateException(
                     "whileLeader needs a server; use start, or listener(RaftListener.whileLeader(...))");
         }
         var config = nodeConfig();
-        Disk disk = openDisk();
+        Disk disk = openDisk(version -> {});
         var service = new ClientService(config.clusterId(), registry);
         StateMachine<R> machine = stateMachine.apply(disk);
         AutoCloseable opened = switch (machine) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param index the last command that the compared states contained
  * @param checksums of the saved states, by the id of their server
- * @param notCompared the members that did not answer, or had another index
+ * @param notCompared the members that did not answer, had another index, or have a state on disk that saves nothing
  */
 public record StateChecksums(long index, Map<Long, Long> checksums, Set<Long> notCompared) {
     /** Copies the collections. */
@@ -19,7 +19,12 @@ public record StateChecksums(long index, Map<Long, Long> checksums, Set<Long> no
         notCompared = Set.copyOf(notCompared);
     }
 
-    /** Whether two of the compared states differ. */
+    /** Whether the states of all members were compared, and are equal. */
+    public boolean agree() {
+        return notCompared.isEmpty() && Set.copyOf(checksums.values()).size() == 1;
+    }
+
+    /** Whether two states are known to differ. If neither this nor {@link #agree} holds, the comparison was incomplete. */
     public boolean differ() {
         return Set.copyOf(checksums.values()).size() > 1;
     }

@@ -1,69 +1,60 @@
 package io.raftkv.raft.service;
 
-import io.grpc.Status;
-import io.grpc.StatusException;
-import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.transport.Addresses;
-import io.raftkv.raft.transport.PeerChannels;
-import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.raft.transport.proto.ClientProto.ChecksumRequest;
 import io.raftkv.raft.transport.proto.ClientProto.ChecksumResponse;
+import io.raftkv.raft.transport.proto.ClientProto.ComparisonReport;
 import io.raftkv.raft.transport.proto.RaftStatesGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of the running members, and answers their requests to do so. Raft gives all servers the same commands, but
+ * Compares the states of the running members, and tells those that differ from a majority. Raft gives all servers the same commands, but
  * cannot notice a state that applies them differently. Nothing goes into the log, where a server of an earlier release would take it
  * for a command.
  */
-final class StateComparison extends RaftStatesGrpc.RaftStatesImplBase {
+final class StateComparison {
     private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
 
     /** The chosen index lies this far in the future, so that the request arrives before it is applied. */
     private static final Duration LEAD = Duration.ofMillis(500);
 
-    /** If that index has not come by then, the cluster is nearly idle, and the latest states have one index. */
-    private static final Duration INDEX_TIMEOUT = Duration.ofSeconds(2);
-
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
-    private static final int MAX_REQUESTS = 4;
 
     /** All members pause together for a comparison, so by default a large state is compared less often. */
     private static final long BYTES_PER_MINUTE = 4 << 20;
 
     private final Identity identity;
-    private final PeerSecurity security;
+    private final StatePeers peers;
+    private final StateService own;
     private final StoredStateMachine<?> machine;
     private final Counter differences;
-    private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+    private final AtomicBoolean hasWarnedOfOmission = new AtomicBoolean();
 
-    StateComparison(Identity identity, PeerSecurity security, StoredStateMachine<?> machine, MeterRegistry registry) {
-        this.identity = identity;
-        this.security = security;
+    StateComparison(StatePeers peers, StateService own, StoredStateMachine<?> machine, MeterRegistry registry) {
+        this.identity = peers.identity();
+        this.peers = peers;
+        this.own = own;
         this.machine = machine;
         this.differences = Counter.builder("raft.state.differences")
                 .description("Comparisons in which the states of the members differed")
@@ -95,20 +86,74 @@ final class StateComparison extends RaftStatesGrpc.RaftStatesImplBase {
                 .setClusterId(identity.clusterId())
                 .setFromIndex(now + (now - before))
                 .build();
-        var channels = new PeerChannels(security);
-        var questions = new ArrayList<Callable<ChecksumResponse>>();
-        members.addresses()
-                .forEach((id, address) -> questions.add(
-                        () -> id == identity.serverId() ? answer(request) : ask(channels, address, request)));
-        List<ChecksumResponse> answers;
-        try (var askers = Executors.newThreadPerTaskExecutor(
-                Thread.ofPlatform().daemon().name("raft-compare").factory())) {
-            answers = askers.invokeAll(questions).stream()
-                    .filter(answer -> answer.state() == Future.State.SUCCESS)
-                    .map(Future::resultNow)
-                    .toList();
+        var calls = new ArrayList<>(
+                peers.ask(peers.others(members), RaftStatesGrpc.getChecksumMethod(), request, ANSWER_TIMEOUT));
+        calls.add(StatePeers.inBackground(() -> own.checksumFrom(request.getFromIndex())));
+        List<ChecksumResponse> answers = StatePeers.answersOf(calls);
+        answers.removeIf(answer -> !members.contains(answer.getServer()));
+        List<ChecksumResponse> ofStates = coveringTheState(answers);
+        boolean hasOnlySessions = ofStates.isEmpty() && !answers.isEmpty();
+        StateChecksums result = atMostCommonIndex(hasOnlySessions ? answers : ofStates, members);
+        if (hasOnlySessions && !result.differ()) {
+            if (!hasWarnedOfOmission.getAndSet(true)) {
+                LOG.warn(
+                        "the members' states cannot be compared, because they are only in files; let the state's save method write a checksum of its data");
+            }
+            return new StateChecksums(result.index(), Map.of(), Set.copyOf(members.members()));
         }
-        StateChecksums result = atMostCommonIndex(answers, members);
+        log(result);
+        tellMembers(result, answers, members);
+        return result;
+    }
+
+    /** An earlier release does not say what it has covered, and is assumed to be like the others. */
+    private static List<ChecksumResponse> coveringTheState(List<ChecksumResponse> answers) {
+        boolean anyOmits = answers.stream().anyMatch(ChecksumResponse::getOmitsState);
+        return answers.stream()
+                .filter(answer -> !(answer.hasOmitsState() ? answer.getOmitsState() : anyOmits))
+                .toList();
+    }
+
+    /** Without a majority of the voters that agrees, nobody knows which state is right. */
+    private void tellMembers(StateChecksums result, List<ChecksumResponse> answers, Configuration members)
+            throws InterruptedException {
+        List<Long> ofVoters = answers.stream()
+                .filter(ChecksumResponse::hasOmitsState) // an earlier release may have covered less
+                .filter(answer -> members.voters().contains(answer.getServer())
+                        && result.checksums().containsKey(answer.getServer()))
+                .map(ChecksumResponse::getChecksum)
+                .toList();
+        Optional<Long> agreed = ofVoters.stream()
+                .filter(sum ->
+                        Collections.frequency(ofVoters, sum) > members.voters().size() / 2)
+                .findAny();
+        var calls = new ArrayList<Future<ComparisonReport>>();
+        for (ChecksumResponse answer : answers) {
+            if (agreed.isPresent() && result.checksums().containsKey(answer.getServer())) {
+                boolean differs = answer.getChecksum() != agreed.get();
+                if (differs || (answer.getHasDiverged() && !answer.getOmitsState())) {
+                    calls.add(tell(answer, differs, members));
+                }
+            }
+        }
+        var unused = StatePeers.answersOf(calls); // the next comparison repeats a report that was lost
+    }
+
+    private Future<ComparisonReport> tell(ChecksumResponse answer, boolean differs, Configuration members) {
+        var report = ComparisonReport.newBuilder()
+                .setClusterId(identity.clusterId())
+                .setAnswer(answer)
+                .setDiffers(differs)
+                .build();
+        if (answer.getServer() == identity.serverId()) {
+            return StatePeers.inBackground(() -> own.accept(report));
+        }
+        String address = Objects.requireNonNull(members.addresses().get(answer.getServer()));
+        return peers.ask(List.of(address), RaftStatesGrpc.getReportMethod(), report, ANSWER_TIMEOUT)
+                .getFirst();
+    }
+
+    private void log(StateChecksums result) {
         if (!result.notCompared().isEmpty()) {
             LOG.info(
                     "some states were not compared, because their servers are down, behind, or of an earlier release servers={}",
@@ -124,7 +169,6 @@ final class StateComparison extends RaftStatesGrpc.RaftStatesImplBase {
                             .map(each -> Long.toHexString(each.getKey()) + "=" + Long.toHexString(each.getValue()))
                             .toList());
         }
-        return result;
     }
 
     private static StateChecksums atMostCommonIndex(List<ChecksumResponse> answers, Configuration members) {
@@ -137,51 +181,5 @@ final class StateComparison extends RaftStatesGrpc.RaftStatesImplBase {
         var others = new HashSet<>(members.members());
         others.removeAll(most.getValue().keySet());
         return new StateChecksums(most.getKey(), most.getValue(), others);
-    }
-
-    private static ChecksumResponse ask(PeerChannels channels, String address, ChecksumRequest request)
-            throws StatusException {
-        try (var connection = channels.connect(Addresses.parse(address).getFirst())) {
-            return connection.ask(RaftStatesGrpc.getChecksumMethod(), request, ANSWER_TIMEOUT);
-        }
-    }
-
-    private ChecksumResponse answer(ChecksumRequest request) {
-        InMemoryStateMachine.Checksum checksum;
-        try {
-            checksum = machine.checksum(request.getFromIndex())
-                    .orTimeout(INDEX_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException notReached) {
-            checksum = machine.checksum(0).join();
-        }
-        return ChecksumResponse.newBuilder()
-                .setServer(identity.serverId())
-                .setIndex(checksum.index())
-                .setChecksum(checksum.value())
-                .build();
-    }
-
-    @Override
-    public void checksum(ChecksumRequest request, StreamObserver<ChecksumResponse> responses) {
-        if (request.getClusterId() != identity.clusterId() || !requests.tryAcquire()) {
-            responses.onError(Status.UNAVAILABLE
-                    .withDescription("the server is busy, or belongs to another cluster")
-                    .asException());
-            return;
-        }
-        Thread.ofPlatform().daemon().name("raft-checksum").start(() -> {
-            try {
-                responses.onNext(answer(request));
-                responses.onCompleted();
-            } catch (CompletionException cannotSave) {
-                responses.onError(
-                        Status.INTERNAL.withDescription(cannotSave.getMessage()).asException());
-            } catch (RejectedExecutionException closed) {
-                // The server was closed meanwhile.
-            } finally {
-                requests.release();
-            }
-        });
     }
 }

@@ -2,10 +2,12 @@ package io.raftkv.raft.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.OnDiskState;
 import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.StoredStateMachine;
+import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.session.SessionFormat.Outcome;
 import io.raftkv.raft.session.SessionFormat.Reply;
 import io.raftkv.raft.session.SessionFormat.Request;
@@ -13,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A command without a session is passed on unchanged, and a state that was saved without sessions is loaded. So you can
  * add sessions to a cluster with data: restart each server with them, and only then use a {@code Session}.
  */
-public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBuffer> {
+public final class ClientSessions implements VersionedState<ByteBuffer>, Queryable<ByteBuffer> {
     // Servers with other limits would diverge, so these are part of the format.
     static final int MAX_SESSIONS = 10_000;
     static final long MAX_RESULT_BYTES = 64 << 20;
@@ -71,6 +74,7 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
     // Not a part of the state.
     private long evictions;
     private long repeats;
+    private volatile boolean omitsState;
 
     /**
      * Figures for meters.
@@ -111,12 +115,64 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
     }
 
     @Override
+    public int minVersion() {
+        return state instanceof VersionedState<?> versioned ? versioned.minVersion() : 1;
+    }
+
+    @Override
+    public int maxVersion() {
+        return state instanceof VersionedState<?> versioned ? versioned.maxVersion() : 1;
+    }
+
+    @Override
+    public void migrate(int toVersion) throws Exception {
+        if (state instanceof VersionedState<?> versioned) {
+            versioned.migrate(toVersion);
+        }
+    }
+
+    @Override
+    public void useVersion(int version) {
+        if (state instanceof VersionedState<?> versioned) {
+            versioned.useVersion(version);
+        }
+    }
+
+    /** Ends the command's session, because its client has usually repeated it. That client gets {@code OutcomeUnknown}. */
+    @Override
+    public void skip(ByteBuffer command) {
+        Request request = Request.decode(command);
+        if (request != null && clients.containsKey(request.session())) {
+            end(request.session());
+        }
+        if (state instanceof VersionedState<?> versioned) {
+            commandIn(command).ifPresent(versioned::skip);
+        }
+    }
+
+    /** One of the state's two apply methods. */
+    private interface Apply<E extends Exception> {
+        ByteBuffer to(ByteBuffer command) throws E;
+    }
+
+    @Override
+    public ByteBuffer apply(ByteBuffer command, Context context) throws Exception {
+        return state instanceof VersionedState<ByteBuffer> versioned
+                ? unwrap(command, own -> versioned.apply(own, context))
+                : apply(command);
+    }
+
+    @Override
     public ByteBuffer apply(ByteBuffer command) {
+        return unwrap(command, state::apply);
+    }
+
+    private <E extends Exception> ByteBuffer unwrap(ByteBuffer command, Apply<E> apply) throws E {
         if (!SessionFormat.hasMagic(command)) {
-            return Objects.requireNonNullElseGet(state.apply(command), () -> ByteBuffer.allocate(0));
+            return Objects.requireNonNullElseGet(apply.to(command), () -> ByteBuffer.allocate(0));
         }
         Request request = Request.decode(command);
-        Reply reply = request == null ? new Reply(Outcome.MALFORMED) : answer(request);
+        Reply reply = request == null ? new Reply(Outcome.MALFORMED) : answer(request, apply);
         while (clients.size() > MAX_SESSIONS || resultBytes > MAX_RESULT_BYTES) {
             end(clients.firstEntry().getKey());
             evictions++;
@@ -125,19 +181,34 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
     }
 
     /**
-     * Asks the state, never while it is being saved. Returns a copy, because the next command may change the answer.
+     * Asks the state. Unless that allows concurrent queries, it is not saved meanwhile.
+     * Returns a copy, because the next command may change the answer.
      *
      * @throws IllegalArgumentException if the state is not {@link Queryable}
      */
     @Override
-    public synchronized ByteBuffer query(ByteBuffer question) {
+    public ByteBuffer query(ByteBuffer question) {
         if (!(state instanceof Queryable<?> queryable)) {
             throw new IllegalArgumentException(state.getClass().getName() + " does not implement Queryable");
         }
+        if (queryable.allowsConcurrentQueries()) {
+            return ask(queryable, question);
+        }
+        synchronized (this) {
+            return ask(queryable, question);
+        }
+    }
+
+    private static ByteBuffer ask(Queryable<?> queryable, ByteBuffer question) {
         return ByteBuffer.wrap(copyOf((ByteBuffer) queryable.query(question)));
     }
 
-    private Reply answer(Request request) {
+    @Override
+    public boolean allowsConcurrentQueries() {
+        return state instanceof Queryable<?> queryable && queryable.allowsConcurrentQueries();
+    }
+
+    private <E extends Exception> Reply answer(Request request, Apply<E> apply) throws E {
         if (request.kind() == SessionFormat.Kind.REGISTER) {
             clients.put(++lastSession, new Client(request.nonce()));
             return new Reply(Outcome.OK, ByteBuffer.allocate(Long.BYTES).putLong(0, lastSession));
@@ -153,13 +224,15 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
         clients.putLast(request.session(), client);
         client.answered = Math.max(client.answered, request.answered());
         forget(client.results.headMap(client.answered, true));
-        return request.number() <= client.answered ? new Reply(Outcome.SESSION_EXPIRED) : applyOnce(client, request);
+        return request.number() <= client.answered
+                ? new Reply(Outcome.SESSION_EXPIRED)
+                : applyOnce(client, request, apply);
     }
 
-    private Reply applyOnce(Client client, Request request) {
+    private <E extends Exception> Reply applyOnce(Client client, Request request, Apply<E> apply) throws E {
         byte[] result = client.results.get(request.number());
         if (result == null) {
-            result = copyOf(state.apply(request.command()));
+            result = copyOf(apply.to(request.command()));
             remember(client, request.number(), result);
         } else {
             repeats++;
@@ -194,7 +267,19 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
         if (lastSession > 0) { // until then, a server without sessions may receive this snapshot
             saveSessions(out);
         }
+        int before = bytesIn(out);
         state.save(out);
+        omitsState = partOnDisk().isPresent() && bytesIn(out) == before;
+    }
+
+    private static int bytesIn(DataOutput out) {
+        return out instanceof DataOutputStream counting ? counting.size() : 0;
+    }
+
+    /** Whether the last {@link #save} has written nothing of the state, because all of it is in files. Any thread may call it. */
+    @Internal
+    public boolean omitsState() {
+        return omitsState;
     }
 
     private void saveSessions(DataOutput out) throws IOException {

@@ -248,6 +248,11 @@ public record Checkpoint(Disk disk, long index, List<Item> items) {
                 .sum();
     }
 
+    /** The size of all files. */
+    public long bytes() {
+        return items.stream().mapToLong(Item::bytes).sum();
+    }
+
     private static String nameOf(int number) {
         return Integer.toString(number);
     }

@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import io.raftkv.common.Internal;
 import java.io.DataInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +80,30 @@ public final class DiskFiles {
         copy(from, source, to, target, mayLink);
         try (var file = to.open(target)) {
             file.force();
+        }
+    }
+
+    /** The size of all files below a directory. One that is deleted meanwhile counts as empty. */
+    public static long bytesBelow(Path top) {
+        File[] entries =
+                Files.isDirectory(top, LinkOption.NOFOLLOW_LINKS) ? top.toFile().listFiles() : null;
+        return entries == null
+                ? top.toFile().length()
+                : Stream.of(entries)
+                        .mapToLong(entry -> bytesBelow(entry.toPath()))
+                        .sum();
+    }
+
+    /** Whether the file system of a directory has hard links. Tries it with two temporary files there. */
+    public static boolean hasLinks(Path directory) throws IOException {
+        Path probe = Files.createTempFile(directory, "link", "");
+        try {
+            Files.delete(Files.createLink(Path.of(probe + "-2"), probe));
+            return true;
+        } catch (UnsupportedOperationException | FileSystemException withoutLinks) {
+            return false;
+        } finally {
+            Files.delete(probe);
         }
     }
 

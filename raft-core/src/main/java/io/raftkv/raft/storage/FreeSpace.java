@@ -2,20 +2,49 @@ package io.raftkv.raft.storage;
 
 import io.raftkv.common.Internal;
 import java.io.IOException;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
- * Whether there is free space for more log entries. The server asks before it accepts a request, because a disk that is
- * completely full fails during a write, which stops the server. The reserve keeps space free for writes that cannot be
- * refused: term and vote, truncations, snapshots, and whatever the operator needs to free space.
+ * The budget of a node's disk. Whatever needs space asks here first, because a disk that is completely full fails during a
+ * write, which stops the server. The reserve keeps space free for writes that cannot be refused: term and vote, truncations,
+ * and whatever frees space.
  *
- * <p>The file system is asked once a second, and more often only while the log grows fast or after a refusal. In
- * between, the growth of the log is subtracted. Only the methods for snapshots ask each time.
+ * <p>For the log, the file system is asked once a second, and more often only while the log grows fast or after a refusal. In
+ * between, the growth of the log is subtracted. For a copy of the state, it is asked each time.
  */
 @Internal
 public final class FreeSpace {
     private static final long MEASURED_EVERY_NANOS = 1_000_000_000;
     private static final long MEASURED_EVERY_BYTES = 8 << 20;
     private static final long MIB = 1 << 20;
+
+    /** What needs space. */
+    public enum Use {
+        LOG,
+        /** The saved state, in memory or on disk, after which the log can be compacted. */
+        CHECKPOINT,
+        /** A copy of the state for or from another server. */
+        SNAPSHOT,
+        BACKUP
+    }
+
+    /** Space that is promised to one writer. Close it once, when the bytes are written. */
+    public interface Reservation extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    private final AtomicLong promisedBytes = new AtomicLong();
+
+    // What the log may regard as free at most: while a reservation is being filled, and while a checkpoint waits for
+    // space.
+    private final AtomicLong afterReservation = new AtomicLong(Long.MAX_VALUE);
+    private final AtomicLong untilCheckpoint = new AtomicLong(Long.MAX_VALUE);
+
+    private volatile String postponement = "";
+    private volatile Consumer<Use> onRefusal = use -> {};
 
     private final Disk disk;
     private final long reserveBytes;
@@ -30,7 +59,8 @@ public final class FreeSpace {
     private long measuredAt;
     private long grownSinceBytes;
 
-    FreeSpace(Disk disk, StorageOptions options) {
+    /** A budget that has not measured the disk yet. */
+    public FreeSpace(Disk disk, StorageOptions options) {
         this.disk = disk;
         this.reserveBytes = options.reserveBytes();
         this.withheldBytes = options.reserveBytes() + options.preallocationStepBytes();
@@ -41,7 +71,7 @@ public final class FreeSpace {
      * before the first measurement. Any thread may call it; it makes no system call.
      */
     public boolean hasRoomFor(long bytes) {
-        if (bytes <= usableBytes - withheldBytes) {
+        if (bytes <= Math.min(unreservedBytes(), untilCheckpoint.get()) - withheldBytes) {
             return true;
         }
         refused = true;
@@ -65,7 +95,7 @@ public final class FreeSpace {
      * @throws StorageException if the file system does not answer
      */
     public boolean hasRoomForSnapshot(long bytes) {
-        return bytes <= askForUsableBytes() - reserveBytes / 2;
+        return bytes <= availableBytes() - reserveBytes / 2;
     }
 
     /**
@@ -76,9 +106,113 @@ public final class FreeSpace {
         return askForUsableBytes() >= reserveBytes / 8;
     }
 
+    /**
+     * Promises space for a copy of the state that is written in one step. Any thread may call it, for one copy at a time.
+     *
+     * @throws StorageException.NoSpace if it does not fit
+     */
+    public Reservation reserve(Use use, long bytes) {
+        require(use, 0, bytes);
+        promisedBytes.set(bytes);
+        afterReservation.set(usableBytes - bytes);
+        return () -> {
+            usableBytes = askForUsableBytes();
+            afterReservation.set(Long.MAX_VALUE);
+            promisedBytes.set(0);
+        };
+    }
+
+    private long unreservedBytes() {
+        return Math.min(usableBytes, afterReservation.get());
+    }
+
+    /**
+     * A checkpoint does not fit. From now on the log may grow by only half the size of the reserve. Otherwise it would take the space
+     * that is freed for the checkpoint, and nothing could ever compact it.
+     */
+    public void postponeCheckpoint(String reason) {
+        if (reserveBytes > 0) {
+            untilCheckpoint.accumulateAndGet(withheldBytes + reserveBytes / 2, Math::min);
+        }
+        postponement = reason;
+        countRefusal(Use.CHECKPOINT);
+    }
+
+    /** A checkpoint was made. */
+    public void endPostponement() {
+        untilCheckpoint.set(Long.MAX_VALUE);
+        postponement = "";
+    }
+
+    /** Why a checkpoint is postponed; empty if none is. Any thread may call it. */
+    public String postponement() {
+        return postponement;
+    }
+
+    /**
+     * Checks that the next bytes of a copy of the state fit. Any thread may call it.
+     *
+     * @param writtenBytes what the copy has taken already
+     * @throws StorageException.NoSpace if they do not
+     */
+    public void require(Use use, long writtenBytes, long nextBytes) {
+        long available = availableBytes();
+        long left = leftFreeBy(use, writtenBytes + nextBytes);
+        if (nextBytes > available - left) {
+            throw new StorageException.NoSpace("a " + use.name().toLowerCase(Locale.ROOT) + " needs at least "
+                    + Math.ceilDiv(writtenBytes + nextBytes + left, MIB)
+                    + " MiB, including what it leaves for the log, but the disk of data directory "
+                    + disk.describe() + " has " + Math.max(0, available + writtenBytes) / MIB
+                    + " MiB left. Free some space, or enlarge the disk");
+        }
+    }
+
+    /** How much must stay free after a copy of this size. */
+    public long leftFreeBy(Use use, long bytes) {
+        return switch (use) {
+            case LOG -> reserveBytes;
+            // A small one may go deep into the reserve, so that a disk which the log has filled can be freed.
+            case CHECKPOINT -> Math.clamp(bytes, reserveBytes / 8, reserveBytes / 2);
+            case SNAPSHOT -> reserveBytes / 2;
+            // A large one must not end the writes. A small one can still save the data of a full disk.
+            case BACKUP -> Math.clamp(8 * bytes, reserveBytes / 8, reserveBytes + reserveBytes / 8);
+        };
+    }
+
+    /** Whether the log will soon take the space that a checkpoint of this size needs. Any thread may call it. */
+    public boolean isShortFor(long checkpointBytes) {
+        return availableBytes() - withheldBytes - reserveBytes / 2 < checkpointBytes;
+    }
+
+    /** Asks the file system, and subtracts what is promised. Any thread may call it. */
+    public long availableBytes() {
+        long usable = askForUsableBytes();
+        usableBytes = usable; // so that the log notices a large copy while it is being written
+        return usable - promisedBytes.get();
+    }
+
+    /** The size of the open reservation. Any thread may call it. */
+    public long promisedBytes() {
+        return promisedBytes.get();
+    }
+
+    /** Sets who is told of each {@link #countRefusal}. */
+    public void reportRefusalsTo(Consumer<Use> listener) {
+        onRefusal = listener;
+    }
+
+    /** Something was refused or postponed for lack of space. Any thread may call it. */
+    public void countRefusal(Use use) {
+        onRefusal.accept(use);
+    }
+
     /** How much space is left, and what to do, for the operator. Any thread may call it. */
     public String describe() {
-        return "the disk of data directory " + disk.describe() + " has " + usableBytes / MIB
+        String ofCheckpoint = postponement;
+        if (!ofCheckpoint.isEmpty()) {
+            return "the log cannot be compacted: " + ofCheckpoint;
+        }
+        return "the disk of data directory " + disk.describe() + " has " + unreservedBytes() / MIB
                 + " MiB left, and the last " + reserveBytes / MIB
                 + " MiB are kept in reserve. Free some space, or enlarge the disk";
     }
@@ -107,6 +241,8 @@ public final class FreeSpace {
     /** The log has grown by this many bytes. */
     void grown(long bytes) {
         grownSinceBytes += bytes;
+        afterReservation.addAndGet(-bytes);
+        untilCheckpoint.addAndGet(-bytes);
         long left = usableBytes - bytes;
         usableBytes = left;
     }

@@ -4,7 +4,7 @@ import io.raftkv.common.Internal;
 import java.io.IOException;
 
 /**
- * An empty file that keeps a server from starting with its directory. Changes are durable on return. All methods throw
+ * An empty file that keeps a server from starting or answering with its directory. Changes are durable on return. All methods throw
  * {@link StorageException} if the disk fails.
  */
 @Internal
@@ -18,7 +18,13 @@ public enum MarkerFile {
     DUPLICATE(
             "is that of a lone server whose id also belongs to a member of another bootstrap or recovery, which had a leader."
                     + " If that cluster is obsolete, stop its servers, delete the file DUPLICATE here, and start again. Otherwise keep"
-                    + " this directory for the writes that only it has, and replace the member");
+                    + " this directory for the writes that only it has, and replace the member"),
+
+    /** Without this marker, a restarted server would answer again until the next comparison. */
+    DIVERGED(
+            "has a state that differs from that of a majority after the same commands. Check that apply is deterministic, and that"
+                    + " equal states save equal bytes, and replace this member. To use its state anyway, delete the file DIVERGED"
+                    + " here, and restart");
 
     private final String meaning;
 
@@ -51,10 +57,15 @@ public enum MarkerFile {
 
     /** Throws the {@link #refusal} if the file exists. */
     public void requireAbsent(Disk disk) {
+        if (isSet(disk)) {
+            throw refusal(disk.describe());
+        }
+    }
+
+    /** Whether the file exists. */
+    public boolean isSet(Disk disk) {
         try {
-            if (disk.exists(name())) {
-                throw refusal(disk.describe());
-            }
+            return disk.exists(name());
         } catch (IOException e) {
             throw failed(disk, "read", e);
         }

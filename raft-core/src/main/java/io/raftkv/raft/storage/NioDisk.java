@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +30,18 @@ public final class NioDisk implements Disk {
 
     private final Path root;
 
-    NioDisk(Path root) {
+    private final FileAttribute<?>[] ofNewFiles;
+
+    NioDisk(Path root, FileAttribute<?>... ofNewFiles) {
         this.root = root;
+        this.ofNewFiles = ofNewFiles;
+    }
+
+    /** The same directory, in which only their owner can read new files, if the file system has POSIX permissions. */
+    public NioDisk withPrivateFiles() {
+        return isPosix(root)
+                ? new NioDisk(root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                : this;
     }
 
     /**
@@ -105,9 +116,8 @@ public final class NioDisk implements Disk {
                 path,
                 FileChannel.open(
                         resolve(path),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE));
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                        ofNewFiles));
     }
 
     @Override

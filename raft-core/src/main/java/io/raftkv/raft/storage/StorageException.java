@@ -44,8 +44,8 @@ public class StorageException extends RuntimeException {
     }
 
     /**
-     * There is too little disk space for a snapshot, and no state was changed. Thrown by a state machine that is asked to
-     * take or to receive one, it does not stop the server: the snapshot is tried again later.
+     * There is too little disk space for a copy of the state, and no state was changed. Thrown by a state machine that is asked to
+     * persist, or to take or receive a snapshot, it does not stop the server, which tries again later.
      */
     public static final class NoSpace extends StorageException {
         private static final long serialVersionUID = 1;

@@ -13,8 +13,10 @@ import io.raftkv.raft.sim.SimulatedDisk;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FaultyDisk;
+import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.storage.StorageOptions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -227,7 +229,8 @@ class StoredStateMachineTest {
     void snapshotIsPostponedOnAFullDisk(boolean isOnDisk) {
         var disk = disk(0);
         var machine = applyUpTo(1, open(disk, isOnDisk ? new FileSum() : new Noise(1 << 20)));
-        disk.leaveRoomFor(StoredStateMachine.LEFT_FREE_BYTES + (isOnDisk ? -1 : 1));
+        machine.space = new FreeSpace(disk, StorageOptions.DEFAULTS);
+        disk.leaveRoomFor(StorageOptions.DEFAULTS.reserveBytes() / 2 + (isOnDisk ? 1 : 300_000));
 
         assertThatThrownBy(machine::snapshot).isInstanceOf(StorageException.NoSpace.class);
         assertThat(disk.paths()).isEmpty();
@@ -249,6 +252,35 @@ class StoredStateMachineTest {
             assertThat(disk.paths()).containsExactly("state/state");
             disk.losePower();
             assertThat(open(disk, new Noise(size)).appliedIndex()).isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void checkpointWithoutSpaceLeavesNothingBehindAndSucceedsLater(boolean isOnDisk) {
+        var disk = disk(0);
+        var machine = applyUpTo(1, open(disk, isOnDisk ? new FileSum() : new Noise(1 << 20)));
+        disk.leaveRoomFor(isOnDisk ? 1 : 300_000);
+
+        assertThatThrownBy(machine::persist).isInstanceOf(StorageException.NoSpace.class);
+        assertThat(disk.paths()).isEmpty();
+
+        disk.leaveRoomFor(2 << 20);
+        applyUpTo(2, machine).persist();
+        assertThat(machine.durableIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void followerGetsTheLastCheckpointIfNoNewOneFits() {
+        var machine = applyUpTo(1, open(NioDisk.open(directory), new FileSum()));
+        machine.persist();
+        var budget = disk(0);
+        budget.leaveRoomFor(1);
+        applyUpTo(10, machine).persist();
+        applyUpTo(11, machine).space = new FreeSpace(budget, new StorageOptions(1 << 20, 1, 0));
+
+        try (var snapshot = machine.snapshotForFollower()) {
+            assertThat(snapshot.manifest().lastIncludedIndex()).isEqualTo(10);
         }
     }
 }

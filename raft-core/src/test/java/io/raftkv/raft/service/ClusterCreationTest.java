@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Init, restore and recovery of a {@link RaftServer}. */
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class ClusterCreationTest extends LoopbackServers {
 
     @Test

@@ -21,13 +21,18 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class LargeStatesTest extends LoopbackServers {
 
     private RaftServer start(long cluster, long id, long contact) {
@@ -106,6 +111,18 @@ class LargeStatesTest extends LoopbackServers {
             await().until(() -> saved.size() > before);
         }
         assertThat(saved).containsExactly(2L, 3L, 1L);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void onlyItsOwnerCanReadABackup() throws IOException {
+        startAlone();
+        Path backup = directory.resolve("backup");
+
+        servers.get(1L).backup(backup).join();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
+                .isEqualTo("rw-------");
     }
 
     @Test

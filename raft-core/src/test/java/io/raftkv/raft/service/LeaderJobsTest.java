@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class LeaderJobsTest extends LoopbackServers {
 
     private RaftServer startWith(Leadership.Job job) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limit on requests, with a real server on loopback. {@link RaftServerTest} has that on responses. */
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class LimitedCallsTest {
     private static final long CLUSTER = 7;
     private static final int MIB = 1 << 20;

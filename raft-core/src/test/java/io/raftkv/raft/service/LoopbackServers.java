@@ -1,18 +1,27 @@
 package io.raftkv.raft.service;
 
+import static org.awaitility.Awaitility.await;
+
 import io.raftkv.common.FreePorts;
+import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.session.Sum;
 import io.raftkv.raft.transport.PeerSecurity;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The base of tests with real servers and clients on loopback. Closes them after each test. */
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 abstract class LoopbackServers {
     static final long CLUSTER = 7;
     static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -43,6 +52,34 @@ abstract class LoopbackServers {
                             .bootstrap(address(1), address(2), address(3))
                             .start(new Sum()));
         }
+    }
+
+    /** Starts a server of a cluster that server 1 has created, or restarts it. */
+    RaftServer restart(long id, State<ByteBuffer> state) {
+        return restart(id, state, builder -> builder);
+    }
+
+    RaftServer restart(long id, State<ByteBuffer> state, UnaryOperator<RaftServer.Builder> settings) {
+        Optional.ofNullable(servers.remove(id)).ifPresent(RaftServer::close);
+        servers.put(
+                id,
+                settings.apply(builder(CLUSTER, id))
+                        .join(address(1), address(2), address(3))
+                        .start(state));
+        return servers.get(id);
+    }
+
+    void create(int size, Supplier<? extends State<ByteBuffer>> states) {
+        builder(CLUSTER, 1).init(states.get());
+        LongStream.rangeClosed(1, size).forEach(id -> restart(id, states.get()));
+        await().until(() -> servers.values().stream()
+                .allMatch(each -> each.node().status().configuration().voters().size() == size));
+    }
+
+    /** The answer to the empty question, as soon as the server gives one. */
+    static long valueAt(RaftServer server) {
+        return await().ignoreExceptions()
+                .until(() -> server.query(ByteBuffer.allocate(0)).join().getLong(), any -> true);
     }
 
     RaftServer.Builder builder(long cluster, long id) {

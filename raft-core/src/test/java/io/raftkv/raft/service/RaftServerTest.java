@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real servers and clients on loopback. */
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class RaftServerTest extends LoopbackServers {
     private static final int MIB = 1 << 20;
     private static final int SESSION_BYTES = 41;

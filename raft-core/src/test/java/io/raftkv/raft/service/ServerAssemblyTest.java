@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings, the start, the limits and the meters of a server. */
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class ServerAssemblyTest extends LoopbackServers {
 
     @Test

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Effects.Write;
+import io.raftkv.raft.sim.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +120,27 @@ class FullDiskTest {
             assertThat(storage.recovered(0).votedFor()).isEqualTo(7);
             assertThat(all(storage)).isEqualTo(entries(1, 7, 1));
         }
+    }
+
+    @Test
+    void reservedSpaceCountsOnceWhileItIsFilledAndAPostponedCheckpointLimitsTheLog() {
+        var small = new FaultyDisk(new SimulatedDisk("disk", new Random(0)));
+        var space = new FreeSpace(small, StorageOptions.DEFAULTS);
+        small.setUsableBytes(1_100 * MIB);
+
+        var reservation = space.reserve(FreeSpace.Use.CHECKPOINT, 1_000 * MIB);
+        assertThat(space.hasRoomFor(40 * MIB)).isFalse();
+        small.setUsableBytes(200 * MIB);
+        space.measure(0);
+        assertThat(space.hasRoomFor(30 * MIB)).isTrue();
+        reservation.close();
+
+        space.postponeCheckpoint("it is too large");
+        space.grown(32 * MIB);
+        space.postponeCheckpoint("it is too large");
+        assertThat(space.hasRoomFor(MIB)).isFalse();
+        space.endPostponement();
+        assertThat(space.hasRoomFor(MIB)).isTrue();
     }
 
     @Test

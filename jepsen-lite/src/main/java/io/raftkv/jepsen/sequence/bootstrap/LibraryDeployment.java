@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A service on {@link RaftServer}, whose state is a list of numbers. */
+@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 final class LibraryDeployment implements Deployment {
 
     private static String address(Machine machine) {

@@ -132,7 +132,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
         cluster.start(victim.id);
     }
 
-    private void snapshot() throws Exception {
+    void snapshot() throws Exception {
         Member behind = run.pick(cluster.members());
         cluster.kill(behind);
         new LossySession(cluster).write(2 * LibraryCluster.RETAINED_ENTRIES);
@@ -170,7 +170,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
                 cluster.members().stream().filter(each -> each.id != behind.id).toList();
         for (Member member : others) {
             until(member + " has not compacted entry " + needed, () -> {
-                succeed("makeDurable at " + member, member.server.node().makeDurable());
+                member.makeDurable();
                 return member.status().firstLogIndex() > needed;
             });
         }

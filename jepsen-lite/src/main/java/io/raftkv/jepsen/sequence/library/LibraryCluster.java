@@ -19,6 +19,7 @@ import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.service.RaftClient;
 import io.raftkv.raft.service.RaftServer;
 import io.raftkv.raft.session.Session;
+import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.PeerSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +47,10 @@ final class LibraryCluster {
     private final Map<Integer, Path> directories = new HashMap<>();
     private long clusterId;
 
+    // For the servers that start from now on.
+    StorageOptions storage = StorageOptions.DEFAULTS;
+    int paddingBytes;
+
     LibraryCluster(SequenceRun run) throws IOException {
         this.run = run;
         var files = new KvCluster(run, List.of());
@@ -60,7 +65,9 @@ final class LibraryCluster {
     }
 
     ListState newState(String name) {
-        return run.seed() % 4 < 2 ? new ListState.OnDisk(name, model) : new ListState(name, model);
+        var state = run.seed() % 4 < 2 ? new ListState.OnDisk(name, model) : new ListState(name, model);
+        state.paddingBytes = paddingBytes;
+        return state;
     }
 
     String address(int id) {
@@ -76,7 +83,8 @@ final class LibraryCluster {
     }
 
     private RaftServer.Builder builder(int id) {
-        var persistEvery = new RaftNodeConfig.PersistEvery(run.random().nextInt(50, 300), 1 << 20);
+        var persistEvery =
+                new RaftNodeConfig.PersistEvery(run.random().nextInt(50, 300), paddingBytes > 0 ? 1 << 30 : 1 << 20);
         var builder = RaftServer.builder(clusterId, id, address(id), dataOf(id));
         running.keySet().forEach(other -> builder.join(address(other)));
         return builder.join(address(id))
@@ -86,6 +94,7 @@ final class LibraryCluster {
                 .configureRaft(raft -> raft.withTimers(Duration.ofSeconds(1), Duration.ofMillis(250)))
                 .configureRaft(raft -> raft.withRetainedEntries(RETAINED_ENTRIES))
                 .configureNode(node -> node.withRequests(node.maxPendingRequests(), Duration.ofSeconds(3)))
+                .configureNode(node -> node.withStorage(storage))
                 .configureNode(node -> node.withPersistEvery(persistEvery).withMaxCommandBytes(MAX_COMMAND_BYTES));
     }
 

@@ -10,6 +10,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.library.CommandOrder.Call;
+import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.service.RaftClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ public final class LibrarySequence {
             var steps = new HashMap<>(faults.all());
             steps.replaceAll((name, fault) -> () -> underLoad(client, fault));
             steps.put("different states", this::differentStates);
+            steps.put("slow query", () -> beforeRetry(limits::slowQuery));
             run.shuffled(1, steps);
         }
         run.step("recover", () -> beforeRetry(this::recover));
@@ -63,6 +65,12 @@ public final class LibrarySequence {
             var faults = new Faults(run, cluster, client);
             run.step("join", () -> underLoad(client, faults::grow));
             run.step("crash", () -> underLoad(client, faults::crash));
+            if (!cluster.hasTls()) { // which would make the large transfers too expensive
+                var disks = new SmallDisks(run, cluster, faults);
+                run.step("small disks", disks::shrink);
+                run.step("three times the state", () -> beforeRetry(disks::enough));
+                run.step("too small disks", () -> beforeRetry(disks::tooSmall));
+            }
         }
     }
 
@@ -123,9 +131,16 @@ public final class LibrarySequence {
         odd.state.differs = true;
         until(
                 "the leader has not noticed that " + odd + " differs",
-                () -> cluster.leader().meter("raft.state.differences") > 0);
+                () -> cluster.members().stream().anyMatch(each -> each.meter("raft.state.differences") > 0));
         requireComparison(true);
+        eventually(() -> LibraryCluster.refuse(
+                "a read at " + odd + ", which differs",
+                RaftException.Stopped.class,
+                odd.server.node().read()));
         odd.state.differs = false;
+        requireComparison(false);
+        eventually(() -> succeed(
+                "a read at " + odd + ", which is equal again", odd.server.node().read()));
     }
 
     /** One survivor is outdated. The other is the last leader, so the new cluster must have every command. */

@@ -7,6 +7,7 @@ import static io.raftkv.jepsen.sequence.library.CommandOrder.SMALL;
 import static io.raftkv.jepsen.sequence.library.LibraryCluster.refuse;
 import static io.raftkv.jepsen.sequence.library.LibraryCluster.succeed;
 
+import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.jepsen.sequence.library.CommandOrder.Call;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftException.OutcomeUnknown;
@@ -17,10 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Steps that reach the documented limits of calls and sessions, in a cluster without other faults. */
 record Limits(LibraryCluster cluster, CommandOrder model) {
+
+    /** No other question has this size. */
+    static final int SLOW_QUESTION_BYTES = 99;
 
     private static final int MIB = 1 << 20;
     private static final int SESSION_HEADER_BYTES = 41;
@@ -81,6 +86,20 @@ record Limits(LibraryCluster cluster, CommandOrder model) {
         answers.forEach(answer -> succeed("a query of a bulk load", answer));
         others.forEach(RaftClient::close);
         require(server.meter("raft.client.refused") > 0, "expected refusals of 72 MiB of requests, but saw none");
+    }
+
+    /** A query that outlasts several of the client's attempts must still be evaluated only once. */
+    void slowQuery() {
+        var runs = new AtomicInteger();
+        cluster.members()
+                .forEach(member -> member.state.beforeQuery = () -> {
+                    runs.incrementAndGet();
+                    VirtualTime.sleep(Duration.ofSeconds(9));
+                });
+        try (var client = cluster.client(cluster.address(cluster.leader().id))) {
+            succeed("a slow query", model.read("a client", client::query, SLOW_QUESTION_BYTES, SMALL));
+        }
+        requireEqual("the evaluations of one slow query", runs.get(), 1);
     }
 
     void evictBySize() {

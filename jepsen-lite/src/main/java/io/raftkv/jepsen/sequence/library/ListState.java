@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sequence.library;
 
+import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
 import static io.raftkv.jepsen.sequence.library.CommandOrder.check;
 import static java.util.Objects.requireNonNull;
@@ -26,8 +27,14 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
     /** Runs once, before the next command. */
     final AtomicReference<Runnable> fault = new AtomicReference<>(() -> {});
 
+    /** Runs before each query of {@link Limits#slowQuery}. */
+    volatile Runnable beforeQuery = () -> {};
+
     /** Makes this state save other bytes than its peers. */
     volatile boolean differs;
+
+    /** How many bytes each copy of the state has beside its list. Set before the start. */
+    int paddingBytes;
 
     private final String server;
     private final CommandOrder model;
@@ -40,7 +47,7 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
     @Override
     public ByteBuffer apply(ByteBuffer command) {
         fault.getAndSet(() -> {}).run();
-        ByteBuffer result = query(command);
+        ByteBuffer result = answer(command);
         add(result.getInt(0));
         return result;
     }
@@ -52,12 +59,22 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
 
     @Override
     public ByteBuffer query(ByteBuffer question) {
+        if (question.remaining() == Limits.SLOW_QUESTION_BYTES) {
+            beforeQuery.run();
+        }
+        return answer(question);
+    }
+
+    private ByteBuffer answer(ByteBuffer question) {
         return CommandOrder.message(question.getInt(), ids.size(), question.getInt());
     }
 
     @Override
     public void save(DataOutput out) throws IOException {
         out.writeBoolean(differs);
+        int padding = partOnDisk().isPresent() ? 0 : paddingBytes;
+        out.writeInt(padding);
+        out.write(new byte[padding]);
         out.writeInt(ids.size());
         for (int id : ids) {
             out.writeInt(id);
@@ -67,6 +84,7 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
     @Override
     public void load(DataInput in) throws IOException {
         in.readBoolean();
+        in.readFully(new byte[in.readInt()]);
         ids.clear();
         for (int left = in.readInt(); left > 0; left--) {
             add(in.readInt());
@@ -85,13 +103,18 @@ class ListState implements InMemoryStateMachine.State<ByteBuffer>, Queryable<Byt
         }
 
         @Override
-        public void open(Path directory) {
+        public void open(Path directory) throws IOException {
             check(() -> requireEqual("the directory that is still open when a state opens " + directory, live, null));
             live = directory;
+            Files.write(directory.resolve("padding"), new byte[paddingBytes]);
         }
 
         @Override
         public void checkpoint(Path directory) throws IOException {
+            Path data = requireNonNull(live).resolve("../../..").normalize();
+            check(() -> require(
+                    data.toFile().getUsableSpace() > paddingBytes, "a checkpoint has overfilled the disk of " + data));
+            Files.write(Files.createDirectories(directory).resolve("padding"), new byte[paddingBytes]);
             for (int first = 0; first <= ids.size(); first += IDS_PER_FILE) {
                 Path own = file(requireNonNull(live), first);
                 if (!Files.exists(own) || !Files.readString(own).equals(content(first))) {

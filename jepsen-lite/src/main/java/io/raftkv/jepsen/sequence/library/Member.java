@@ -9,7 +9,9 @@ import static io.raftkv.jepsen.sequence.library.CommandOrder.check;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.jepsen.sequence.VirtualTime;
+import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftListener;
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.service.Leadership;
 import io.raftkv.raft.service.RaftServer;
@@ -48,6 +50,22 @@ final class Member implements RaftListener {
 
     long meter(String name) {
         return (long) meters.get(name).meter().measure().iterator().next().getValue();
+    }
+
+    /** Returns false if the disk has no space for that. */
+    boolean makeDurable() {
+        return LibraryCluster.succeed(
+                "makeDurable at " + this,
+                server.node()
+                        .makeDurable()
+                        .thenApply(index -> true)
+                        .exceptionallyCompose(failure -> RaftNode.causeOf(failure) instanceof RaftException.DiskFull
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(failure)));
+    }
+
+    long refusals(String use) {
+        return (long) meters.counter("raft.disk.refusals", "use", use).count();
     }
 
     /** Returns when the state has begun to take this long for one command. */

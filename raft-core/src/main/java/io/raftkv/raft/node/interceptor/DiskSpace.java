@@ -159,7 +159,13 @@ public final class DiskSpace {
         return takes(command)
                 ? new RaftException.Overloaded("the leader has too many uncommitted entries"
                         + (takesWrites() ? "" : ", or no room") + "; try again later")
-                : new RaftException.DiskFull(describe());
+                : diskFull();
+    }
+
+    /** The exception for a command that is refused for lack of space. Counts it. */
+    public RaftException diskFull() {
+        space.countRefusal(FreeSpace.Use.LOG);
+        return new RaftException.DiskFull(describe());
     }
 
     /** Why writes are refused, and what to do. */

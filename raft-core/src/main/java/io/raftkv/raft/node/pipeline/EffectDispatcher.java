@@ -38,6 +38,9 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
         sendSnapshots(effects, now);
         parts.requests.carryOut(effects, now, parts.interceptors.space());
         apply(effects);
+        if (parts.storesState && parts.compaction.isTimeToCheckPressure(now)) {
+            parts.snapshots.checkPressure(parts.compaction.logBytes());
+        }
     }
 
     private void write(Effects effects, long now) {
@@ -111,10 +114,10 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
     // Called by the snapshot loop.
 
     @Override
-    public void persisted(long index) {
+    public void persisted(long index, boolean retainsLeast) {
         parts.inbox.complete(() -> {
             persisting = false;
-            parts.compaction.compact(index);
+            parts.compaction.compact(index, retainsLeast);
         });
     }
 

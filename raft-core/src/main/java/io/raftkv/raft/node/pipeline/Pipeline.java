@@ -53,6 +53,10 @@ public final class Pipeline<R> {
     final RaftNodeConfig config;
     final Environment environment;
     final long maxBytesPerFsync;
+
+    /** Whether the library stores the state, and so knows what a checkpoint costs. */
+    final boolean storesState;
+
     final Raft raft;
     final ObservedCore core;
     final Inbox inbox;
@@ -117,7 +121,8 @@ public final class Pipeline<R> {
         var removals = new Removals(raft);
         this.listeners = new Listeners(environment, raft, applier);
         this.applyQueue = new ApplyQueue<>(raft.log(), appliedIndex, raft.self(), applier, writer, removals);
-        if (stateMachine instanceof StoredStateMachine) { // it applies nothing while it saves
+        this.storesState = stateMachine instanceof StoredStateMachine;
+        if (storesState) { // it applies nothing while it saves
             applyQueue.stagger(config.persistEvery());
         }
         this.snapshots = new SnapshotLoop<>(
@@ -236,7 +241,8 @@ public final class Pipeline<R> {
 
     /** See {@code RaftNode.diskShortage()}. */
     public String diskShortage() {
-        return interceptors.space().shortage();
+        String forWrites = interceptors.space().shortage();
+        return forWrites.isEmpty() ? snapshots.shortage() : forWrites;
     }
 
     /** See {@code RaftNode.diskStall()}. */

@@ -39,6 +39,10 @@ public final class Shutdown {
         return closing.get() || failureCause.get() != null;
     }
 
+    public boolean hasFailed() {
+        return failureCause.get() != null;
+    }
+
     /** See {@link RaftNode#failure()}. */
     public CompletionStage<Void> failure() {
         return failure;

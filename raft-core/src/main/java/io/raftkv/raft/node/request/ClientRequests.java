@@ -132,7 +132,7 @@ public final class ClientRequests<R> {
         switch (arrival) {
             case Arrival.OfProposal<R>(var payload, var answer) -> {
                 if (!space.takes(payload)) {
-                    answer.completeExceptionally(new RaftException.DiskFull(space.describe()));
+                    answer.completeExceptionally(space.diskFull());
                 } else if (proposals.bytes() >= maxPendingBytes) {
                     answer.completeExceptionally(new RaftException.Overloaded("proposals of " + proposals.bytes()
                             + " bytes are waiting on this server; try again later"));

@@ -132,6 +132,7 @@ final class IncomingSnapshots {
     private void declineForSpace(SnapshotPart.Offer offer, StorageException.NoSpace full) {
         close();
         long bytes = offer.manifest().totalBytes();
+        space.countRefusal(FreeSpace.Use.SNAPSHOT);
         LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, full.getMessage());
         decline(offer, "the disk has no room for its " + bytes + " bytes");
     }

@@ -7,9 +7,11 @@ import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.status.RaftMetrics;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
+import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
@@ -43,10 +45,11 @@ final class OutgoingSnapshots {
      * The pause before another attempt to take a snapshot, as a multiple of the last attempt's duration. An attempt may write
      * much data in vain.
      */
-    private static final long PAUSE_PER_ATTEMPT = 10;
+    static final long PAUSE_PER_ATTEMPT = 10;
 
     private final StateMachine<?> stateMachine;
     private final RaftNodeConfig.Snapshots config;
+    private final FreeSpace space;
     private final Transport transport;
     private final LongSupplier clock;
     private final SnapshotLoop.Listener listener;
@@ -77,11 +80,13 @@ final class OutgoingSnapshots {
     OutgoingSnapshots(
             StateMachine<?> stateMachine,
             RaftNodeConfig.Snapshots config,
+            FreeSpace space,
             Environment environment,
             SnapshotLoop.Listener listener,
             RaftMetrics metrics) {
         this.stateMachine = stateMachine;
         this.config = config;
+        this.space = space;
         this.transport = environment.transport();
         this.clock = environment::nanoTime;
         this.listener = listener;
@@ -129,6 +134,7 @@ final class OutgoingSnapshots {
                         full.getMessage());
             }
             isPostponed = true;
+            space.countRefusal(FreeSpace.Use.SNAPSHOT);
             long end = clock.getAsLong();
             retryAt = end + Math.max(config.giveUpAfter().toNanos(), PAUSE_PER_ATTEMPT * (end - now));
         }
@@ -136,9 +142,12 @@ final class OutgoingSnapshots {
 
     private Snapshot latest(long now) {
         Snapshot snapshot = taken;
-        if (snapshot == null || snapshot.manifest().lastIncludedIndex() < wantedFrom || now >= renewAt) {
+        boolean isWrong = stateMachine instanceof StoredStateMachine<?> own && own.hasDiverged();
+        if (snapshot == null || isWrong || snapshot.manifest().lastIncludedIndex() < wantedFrom || now >= renewAt) {
             retireTaken();
-            snapshot = stateMachine.snapshot();
+            snapshot = stateMachine instanceof StoredStateMachine<?> stored
+                    ? stored.snapshotForFollower()
+                    : stateMachine.snapshot();
             takingNanos = clock.getAsLong() - now;
             open.add(snapshot);
             taken = snapshot;
@@ -244,6 +253,15 @@ final class OutgoingSnapshots {
                     transfer.acknowledged(),
                     bytes);
         }
+    }
+
+    /** Gives up the snapshot that is kept for later, as soon as nobody receives it. Returns whether that has freed space now. */
+    boolean releaseUnused() {
+        int before = open.size();
+        if (outgoing.isEmpty() || renewAt != LoopBody.WHEN_WOKEN) {
+            retireTaken();
+        }
+        return open.size() < before;
     }
 
     private void retireTaken() {

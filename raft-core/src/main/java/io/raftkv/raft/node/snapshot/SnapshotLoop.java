@@ -15,7 +15,6 @@ import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.FreeSpace;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the slow work beside the other stages (P 7): makes the state machine's state durable, takes and sends snapshots
+ * Does the slow work beside the other stages (P 7): makes the state machine's state durable ({@link Checkpoints}), takes and sends snapshots
  * ({@link OutgoingSnapshots}), and receives them ({@link IncomingSnapshots}). The log and the applier do not wait for
  * it. While the applier replaces the state by a received snapshot, this loop neither makes the state durable nor takes
  * a snapshot of it.
@@ -45,8 +44,8 @@ public final class SnapshotLoop<R> implements LoopBody {
         /** The status of the server. Its term and commit index show whether an offered snapshot is useless. */
         RaftStatus status();
 
-        /** The state machine's state is durable up to {@code index}. */
-        void persisted(long index);
+        /** The state machine's state is durable up to {@code index}. With {@code retainsLeast}, the log keeps only what followers need now. */
+        void persisted(long index, boolean retainsLeast);
 
         /** An input for the core: a snapshot is ready to be sent, or its transfer has ended, successfully or not. */
         void report(Input input);
@@ -57,8 +56,6 @@ public final class SnapshotLoop<R> implements LoopBody {
         /** The state machine's state was replaced by a snapshot. */
         void snapshotInstalled();
     }
-
-    private final StateMachine<R> stateMachine;
 
     /** Lets the applier load the snapshot that ends at an index, and then runs the action. */
     private final BiConsumer<Long, Runnable> installer;
@@ -74,8 +71,7 @@ public final class SnapshotLoop<R> implements LoopBody {
     private final OutgoingSnapshots outgoing;
     private final IncomingSnapshots incoming;
 
-    /** Those who wait for the state to become durable. */
-    private final Queue<CompletableFuture<Long>> persistRequests = new ConcurrentLinkedQueue<>();
+    private final Checkpoints checkpoints;
 
     private volatile RaftException.@Nullable Stopped stopped;
 
@@ -88,11 +84,11 @@ public final class SnapshotLoop<R> implements LoopBody {
             Listener listener,
             RaftMetrics metrics,
             Consumer<Throwable> onFailure) {
-        this.stateMachine = stateMachine;
         this.installer = installer;
         this.listener = listener;
         this.metrics = metrics;
-        this.outgoing = new OutgoingSnapshots(stateMachine, config, environment, listener, metrics);
+        this.outgoing = new OutgoingSnapshots(stateMachine, config, space, environment, listener, metrics);
+        this.checkpoints = new Checkpoints(stateMachine, space, outgoing, listener, environment::nanoTime);
         this.incoming = new IncomingSnapshots(stateMachine, space, environment.transport(), listener, config);
         this.loop = environment.newLoop("raft-snapshots", new FailStop(this, onFailure));
     }
@@ -106,11 +102,25 @@ public final class SnapshotLoop<R> implements LoopBody {
         var request = new CompletableFuture<Long>();
         var reason = stopped;
         if (reason == null) {
-            persistRequests.add(request);
+            checkpoints.requests.add(request);
             loop.wake();
             reason = stopped; // stop() may have missed the request
         }
         return reason == null ? request : CompletableFuture.failedFuture(reason);
+    }
+
+    /** Makes the state durable if the disk is becoming too small for that and a log of this size. */
+    public void checkPressure(long logBytes) {
+        submit(() -> {
+            if (!incoming.isInstalling()) {
+                checkpoints.checkPressure(logBytes);
+            }
+        });
+    }
+
+    /** Why a checkpoint is postponed; empty if none is. Any thread may call it. */
+    public String shortage() {
+        return checkpoints.shortage();
     }
 
     /** Takes a snapshot, unless there is one that includes the entry at {@code index}. */
@@ -170,7 +180,8 @@ public final class SnapshotLoop<R> implements LoopBody {
             return outgoing.run(now);
         }
         workOnState(now);
-        return Math.min(Math.min(outgoing.run(now), outgoing.takeAt()), incoming.endIfAbandoned(now));
+        long next = Math.min(Math.min(outgoing.run(now), outgoing.takeAt()), incoming.endIfAbandoned(now));
+        return checkpoints.dueAt() > now ? Math.min(next, checkpoints.dueAt()) : next;
     }
 
     /**
@@ -180,16 +191,10 @@ public final class SnapshotLoop<R> implements LoopBody {
     private void workOnState(long now) {
         if (outgoing.takeAt() <= now) {
             outgoing.take(now);
-        } else if (!persistRequests.isEmpty()) {
-            int served = persistRequests.size(); // later ones may expect later commands
-            stateMachine.persist();
-            long index = stateMachine.durableIndex();
-            listener.persisted(index);
-            for (int i = 0; i < served; i++) {
-                persistRequests.remove().complete(index);
-            }
+        } else if (checkpoints.dueAt() <= now) {
+            checkpoints.take(now);
         }
-        if (!persistRequests.isEmpty()) {
+        if (checkpoints.dueAt() <= now) {
             loop.wake();
         }
     }
@@ -206,7 +211,7 @@ public final class SnapshotLoop<R> implements LoopBody {
     /** The loop has stopped. */
     public void stop(RaftException.Stopped reason) {
         stopped = reason;
-        persistRequests.forEach(request -> request.completeExceptionally(reason));
+        checkpoints.requests.forEach(request -> request.completeExceptionally(reason));
         incoming.close();
         outgoing.close();
     }

@@ -10,17 +10,22 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.storage.FreeSpace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The meters of one node. Prometheus exports them as {@code raft_term}, {@code raft_force_seconds} and so on. */
 public final class RaftMetrics {
@@ -110,6 +115,18 @@ public final class RaftMetrics {
         gauges.add(Gauge.builder(name, () -> value.applyAsLong(status.get()))
                 .description(description)
                 .register(registry));
+    }
+
+    /** Counts what the disk's budget refuses. */
+    public void countRefusals(FreeSpace space) {
+        var counters = Stream.of(FreeSpace.Use.values())
+                .collect(Collectors.toMap(
+                        use -> use,
+                        use -> Counter.builder("raft.disk.refusals")
+                                .description("How often something was refused or postponed for lack of disk space")
+                                .tag("use", use.name().toLowerCase(Locale.ROOT))
+                                .register(registry)));
+        space.reportRefusalsTo(use -> Objects.requireNonNull(counters.get(use)).increment());
     }
 
     /** Registers a gauge for the length of a queue in front of a stage. */

@@ -1,0 +1,127 @@
+package io.raftkv.raft.node.snapshot;
+
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StoredStateMachine;
+import io.raftkv.raft.storage.FreeSpace;
+import io.raftkv.raft.storage.StorageException;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the state durable for the snapshot loop: on request, and before the log takes the space that this needs. Without space, it
+ * postpones the checkpoint, and the server goes on.
+ */
+final class Checkpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+    private static final long MIN_PAUSE_NANOS = 1_000_000_000;
+
+    private final StateMachine<?> stateMachine;
+    private final FreeSpace space;
+    private final OutgoingSnapshots outgoing;
+    private final SnapshotLoop.Listener listener;
+    private final LongSupplier clock;
+
+    /** Those who wait for the state to become durable. Any thread may add one. */
+    final Queue<CompletableFuture<Long>> requests = new ConcurrentLinkedQueue<>();
+
+    /** The application's version in the last checkpoint. */
+    private int version;
+
+    private long dueAt = LoopBody.WHEN_WOKEN;
+
+    /** Whether the next checkpoint is to free the log's space. */
+    private boolean isUnderPressure;
+
+    Checkpoints(
+            StateMachine<?> stateMachine,
+            FreeSpace space,
+            OutgoingSnapshots outgoing,
+            SnapshotLoop.Listener listener,
+            LongSupplier clock) {
+        this.stateMachine = stateMachine;
+        this.space = space;
+        this.outgoing = outgoing;
+        this.listener = listener;
+        this.clock = clock;
+        this.version = durableVersion();
+    }
+
+    String shortage() {
+        return space.postponement();
+    }
+
+    private int durableVersion() {
+        return stateMachine instanceof StoredStateMachine<?> stored
+                ? stored.runner().versions().durable()
+                : 0;
+    }
+
+    /** When {@link #take} must be called, in nanoseconds. */
+    long dueAt() {
+        return requests.isEmpty() ? dueAt : Long.MIN_VALUE;
+    }
+
+    /** Schedules a checkpoint if the disk is short. The state may have grown by as much as the log since it was last saved. */
+    void checkPressure(long logBytes) {
+        if (shortage().isEmpty()
+                && stateMachine instanceof StoredStateMachine<?> stored
+                && space.isShortFor(stored.checkpointBytes() + logBytes)) {
+            isUnderPressure = true;
+            dueAt = Long.MIN_VALUE;
+        }
+    }
+
+    void take(long now) {
+        int served = requests.size(); // later ones may expect later commands
+        try {
+            persist();
+            if (!shortage().isEmpty()) {
+                LOG.info("the postponed checkpoint is done index={}", stateMachine.durableIndex());
+            }
+            space.endPostponement();
+            dueAt = LoopBody.WHEN_WOKEN;
+        } catch (StorageException.NoSpace full) {
+            postpone(full, now);
+        }
+        long index = stateMachine.durableIndex();
+        // A new member must not learn of a switch only from the log, which an earlier release of the library would
+        // misread.
+        boolean hasSwitched = version != durableVersion();
+        version = durableVersion();
+        listener.persisted(index, hasSwitched || isUnderPressure || !shortage().isEmpty());
+        isUnderPressure = false;
+        for (int i = 0; i < served; i++) {
+            if (shortage().isEmpty()) {
+                requests.remove().complete(index);
+            } else {
+                requests.remove().completeExceptionally(new RaftException.DiskFull(shortage()));
+            }
+        }
+    }
+
+    private void persist() {
+        try {
+            stateMachine.persist();
+        } catch (StorageException.NoSpace full) {
+            if (!outgoing.releaseUnused()) {
+                throw full;
+            }
+            stateMachine.persist();
+        }
+    }
+
+    private void postpone(StorageException.NoSpace full, long begin) {
+        if (shortage().isEmpty()) {
+            LOG.warn("postponing a checkpoint, and will refuse writes if the log grows much: {}", full.getMessage());
+        }
+        space.postponeCheckpoint(String.valueOf(full.getMessage()));
+        long end = clock.getAsLong();
+        dueAt = end + Math.max(MIN_PAUSE_NANOS, OutgoingSnapshots.PAUSE_PER_ATTEMPT * (end - begin));
+    }
+}

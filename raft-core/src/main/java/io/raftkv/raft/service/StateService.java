@@ -1,0 +1,147 @@
+package io.raftkv.raft.service;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.RaftListener;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.StoredStateMachine;
+import io.raftkv.raft.session.ClientSessions;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.proto.ClientProto.ChecksumRequest;
+import io.raftkv.raft.transport.proto.ClientProto.ChecksumResponse;
+import io.raftkv.raft.transport.proto.ClientProto.ComparisonReport;
+import io.raftkv.raft.transport.proto.ClientProto.VersionsRequest;
+import io.raftkv.raft.transport.proto.ClientProto.VersionsResponse;
+import io.raftkv.raft.transport.proto.RaftStatesGrpc;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the questions of other members about this server's state. The transport's threads call it, so its RPCs never block. */
+final class StateService extends RaftStatesGrpc.RaftStatesImplBase {
+    /** If the wanted index has not come by then, the cluster is nearly idle, and the latest states have one index. */
+    private static final Duration INDEX_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final int MAX_REQUESTS = 4;
+    private static final Status REFUSED =
+            Status.UNAVAILABLE.withDescription("the server is busy, or belongs to another cluster");
+
+    private final Identity identity;
+    private final StoredStateMachine<?> machine;
+    private final ClientSessions sessions;
+    private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+
+    private volatile @Nullable ChecksumResponse lastAnswer;
+
+    /** The transport needs this service before the node can start. */
+    private volatile @Nullable RaftNode<?> node;
+
+    StateService(Identity identity, StoredStateMachine<?> machine, ClientSessions sessions) {
+        this.identity = identity;
+        this.machine = machine;
+        this.sessions = sessions;
+    }
+
+    void serve(RaftNode<?> started) {
+        node = started;
+        started.addListener(new RaftListener() {
+            @Override
+            public void becameLeader(long fencingToken) {
+                handOverIfDiverged();
+            }
+        });
+    }
+
+    /** Such a leader could run no job, and send no snapshot. */
+    private void handOverIfDiverged() {
+        RaftNode<?> serving = node;
+        if (serving != null && machine.hasDiverged()) {
+            var unused = serving.transferLeadership(0);
+        }
+    }
+
+    @Override
+    public void versions(VersionsRequest request, StreamObserver<VersionsResponse> responses) {
+        if (request.getClusterId() != identity.clusterId()) {
+            responses.onError(REFUSED.asException());
+            return;
+        }
+        RaftNode<?> serving = node;
+        var versions = machine.runner().versions();
+        responses.onNext(VersionsResponse.newBuilder()
+                .setServer(identity.serverId())
+                .setApplied(versions.applied())
+                .setDurable(versions.durable())
+                .setMax(versions.max())
+                .setAppliedIndex(serving == null ? 0 : serving.status().appliedIndex())
+                .addAllSkipped(machine.runner().skipped()) // after the index, so that none up to there is missing
+                .build());
+        responses.onCompleted();
+    }
+
+    @Override
+    public void checksum(ChecksumRequest request, StreamObserver<ChecksumResponse> responses) {
+        respondLater(request.getClusterId(), () -> checksumFrom(request.getFromIndex()), responses);
+    }
+
+    /** Blocks. */
+    ChecksumResponse checksumFrom(long index) {
+        InMemoryStateMachine.Checksum checksum;
+        try {
+            checksum = machine.checksum(index)
+                    .orTimeout(INDEX_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException notReached) {
+            checksum = machine.checksum(0).join();
+        }
+        var answer = ChecksumResponse.newBuilder()
+                .setServer(identity.serverId())
+                .setIndex(checksum.index())
+                .setChecksum(checksum.value())
+                .setOmitsState(sessions.omitsState())
+                .setHasDiverged(machine.hasDiverged())
+                .build();
+        lastAnswer = answer;
+        return answer;
+    }
+
+    @Override
+    public void report(ComparisonReport report, StreamObserver<ComparisonReport> responses) {
+        respondLater(report.getClusterId(), () -> accept(report), responses);
+    }
+
+    /** Blocks. Returns the report. */
+    ComparisonReport accept(ComparisonReport report) {
+        if (report.getAnswer().equals(lastAnswer)) {
+            machine.setDiverged(report.getDiffers());
+            handOverIfDiverged();
+        }
+        return report;
+    }
+
+    private <A> void respondLater(long clusterId, Supplier<A> answer, StreamObserver<A> responses) {
+        if (clusterId != identity.clusterId() || !requests.tryAcquire()) {
+            responses.onError(REFUSED.asException());
+            return;
+        }
+        Thread.ofPlatform().daemon().name("raft-checksum").start(() -> {
+            try {
+                responses.onNext(answer.get());
+                responses.onCompleted();
+            } catch (CompletionException | StorageException cannotSave) {
+                responses.onError(
+                        Status.INTERNAL.withDescription(cannotSave.getMessage()).asException());
+            } catch (RejectedExecutionException closed) {
+                // The server was closed meanwhile.
+            } finally {
+                requests.release();
+            }
+        });
+    }
+}
