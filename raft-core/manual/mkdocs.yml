@@ -146,6 +146,7 @@ nav:
       - benchmarks/docs/pace.md
       - benchmarks/docs/server.md
       - benchmarks/docs/large.md
+      - benchmarks/docs/history.md
       - benchmarks/docs/scaling.md
       - benchmarks/docs/failover.md
       - benchmarks/docs/library.md
