@@ -46,6 +46,10 @@ final class Processes implements AutoCloseable {
     private final Map<String, SteppedNode> running = new ConcurrentHashMap<>();
     private final Set<String> ownFiles;
     private final Map<String, Long> shownBytes = new HashMap<>();
+
+    /** Where the stacks begin that a runtime has printed on request. They are not the student's output. */
+    private final Map<String, Long> dumpedAt = new HashMap<>();
+
     private boolean hasHung;
 
     /** @param ownFiles the names of the student's source files */
@@ -63,6 +67,7 @@ final class Processes implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         shownBytes.remove(server.name);
+        dumpedAt.remove(server.name);
         running.computeIfAbsent(server.name, name -> {
             var builder = new ProcessBuilder(command)
                     .directory(temp.path().toFile())
@@ -130,7 +135,12 @@ final class Processes implements AutoCloseable {
     private List<String> printedBy(String server, long fromByte) {
         try (var log = Files.newInputStream(logOf(server))) {
             log.skipNBytes(fromByte);
-            return new String(log.readNBytes(KEPT_BYTES), UTF_8).lines().toList();
+            return new String(
+                            log.readNBytes(Math.clamp(
+                                    dumpedAt.getOrDefault(server, Long.MAX_VALUE) - fromByte, 0, KEPT_BYTES)),
+                            UTF_8)
+                    .lines()
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -192,6 +202,7 @@ final class Processes implements AutoCloseable {
                         .findFirst()
                         .orElse("");
             }
+            dumpedAt.put(server.name, printed);
         }
     }
 }
