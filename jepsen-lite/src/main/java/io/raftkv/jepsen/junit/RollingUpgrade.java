@@ -40,17 +40,17 @@ final class RollingUpgrade {
         StateMachine<R> machine =
                 program == null ? firstProgram.of(server, disk) : StoredStateMachine.of(disk, (State<R>) program.get());
         if (machine instanceof StoredStateMachine<R> stored) {
-            int max = stored.runner().versions().max();
+            int max = StateRunner.of(stored).versions().max();
             if (firstVersion == 0) {
                 firstVersion = max;
                 version = max;
             }
             wantedVersion = Math.max(wantedVersion, max);
             if (stored.appliedIndex() == 0) {
-                stored.runner().beginAt(firstVersion);
+                StateRunner.of(stored).beginAt(firstVersion);
             }
             if (max > 1) {
-                runners.put(disk, stored.runner());
+                runners.put(disk, StateRunner.of(stored));
             }
         }
         return machine;

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.replay;
 
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.VersionedState;
 import java.io.ByteArrayInputStream;
@@ -56,7 +57,7 @@ final class RoundTrip {
             var copy = (State<?>) Subject.stateOf(subject.fresh(1));
             var in = new ByteArrayInputStream(saved);
             if (copy instanceof VersionedState<?> versioned && replica instanceof StoredStateMachine<R> stored) {
-                versioned.useVersion(stored.runner().version());
+                versioned.useVersion(StateRunner.of(stored).version());
             }
             copy.load(new DataInputStream(in));
             int unread = in.available();

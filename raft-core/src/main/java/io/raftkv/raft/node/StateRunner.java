@@ -53,6 +53,11 @@ public final class StateRunner<R> {
         }
     }
 
+    /** The runner of this state machine. */
+    public static <R> StateRunner<R> of(StoredStateMachine<R> machine) {
+        return machine.runner;
+    }
+
     /** The version in force, at least 1. */
     public int version() {
         return Math.max(1, header.version());

@@ -99,12 +99,6 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         return state;
     }
 
-    /** What knows the version of the state. */
-    @Internal
-    public StateRunner<R> runner() {
-        return runner;
-    }
-
     /** The budget of the disk. */
     @Internal
     public FreeSpace space() {

@@ -118,8 +118,8 @@ record ClusterCreation(
                             skipped,
                             owner.serverId(),
                             machine.appliedIndex(),
-                            machine.runner().skipped());
-                    machine.runner().skip(skipped);
+                            StateRunner.of(machine).skipped());
+                    StateRunner.of(machine).skip(skipped);
                     survivors.put(Survivor.open(old, owner, machine), machine);
                 }
                 return bestOf(survivors, states, report);
@@ -144,12 +144,12 @@ record ClusterCreation(
         best.roleWarning().ifPresent(report::add);
         var servers = all.stream().map(each -> each.identity().serverId()).collect(Collectors.toSet());
         StoredStateMachine<?> machine = Objects.requireNonNull(survivors.get(best));
-        machine.runner().skipped().forEach(entry -> report.add("log entry " + entry + " was skipped"));
+        StateRunner.of(machine).skipped().forEach(entry -> report.add("log entry " + entry + " was skipped"));
         var state = (ClientSessions) machine.state();
         LogPosition position = last.index() == 0 ? new LogPosition(1, 1) : last;
         return new Content(
                 state.partOnDisk().isEmpty()
-                        ? () -> write(state, position, fresh -> fresh.continueFrom(machine.runner()))
+                        ? () -> write(state, position, fresh -> fresh.continueFrom(StateRunner.of(machine)))
                         : () -> copy(best, states.get(), position),
                 new CreationGuard.Source(best.identity().clusterId(), nonces, servers, best.configuration(), last));
     }
@@ -157,7 +157,7 @@ record ClusterCreation(
     private void write(ClientSessions state, LogPosition position, Consumer<StateRunner<?>> setVersion) {
         var machine = StoredStateMachine.of(disk, state);
         try {
-            setVersion.accept(machine.runner());
+            setVersion.accept(StateRunner.of(machine));
             RecoverCluster.fromStateMachine(machine, identity, new SnapshotMetadata(position, alone()));
         } finally {
             machine.close();

@@ -5,6 +5,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.node.ApplyException;
 import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.storage.Disk;
@@ -47,7 +48,7 @@ final class PoisonEntries {
     static void skip(
             Set<String> entryIds, StoredStateMachine<?> machine, StatePeers peers, Collection<String> addresses) {
         var pending = new HashSet<>(entryIds);
-        machine.runner().skipped().forEach(pending::remove);
+        StateRunner.of(machine).skipped().forEach(pending::remove);
         if (pending.isEmpty()) {
             return;
         }
@@ -60,7 +61,7 @@ final class PoisonEntries {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while asking the members; no entry was skipped", e);
         }
-        machine.runner().skip(pending);
+        StateRunner.of(machine).skip(pending);
     }
 
     static void requireNotApplied(Set<String> entryIds, long server, long appliedIndex, List<String> skipped) {

@@ -16,6 +16,7 @@ import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.node.status.Fence;
@@ -164,13 +165,13 @@ public final class RaftServer implements AutoCloseable {
     private CompletableFuture<ByteBuffer> concurrently(Supplier<ByteBuffer> answer) {
         return Fence.current()
                 .around(node.read()
-                        .thenApplyAsync(index -> machine.runner().query(answer), readers)
+                        .thenApplyAsync(index -> StateRunner.of(machine).query(answer), readers)
                         .whenCompleteAsync((result, failure) -> {}, Thread::startVirtualThread));
     }
 
     /** The {@linkplain VersionedState version} in force at this server. A command that is proposed now gets this one or a later one. */
     public int version() {
-        return machine.runner().version();
+        return StateRunner.of(machine).version();
     }
 
     /**

@@ -189,9 +189,9 @@ final class ServerAssembly {
                     comparison.repeat(started, comparisonInterval);
                 }
                 states.serve(started);
-                if (machine.runner().version() < state.maxVersion()) {
+                if (StateRunner.of(machine).version() < state.maxVersion()) {
                     started.addListener(
-                            RaftListener.whileLeader(new ApplicationUpgrade(started, machine.runner(), peers)));
+                            RaftListener.whileLeader(new ApplicationUpgrade(started, StateRunner.of(machine), peers)));
                 }
                 jobs.forEach(job -> started.addListener(ServerLeadership.listener(server, job)));
                 service.serve(started, server);

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.storage.Identity;
@@ -73,14 +74,15 @@ final class StateService extends RaftStatesGrpc.RaftStatesImplBase {
             return;
         }
         RaftNode<?> serving = node;
-        var versions = machine.runner().versions();
+        var versions = StateRunner.of(machine).versions();
         responses.onNext(VersionsResponse.newBuilder()
                 .setServer(identity.serverId())
                 .setApplied(versions.applied())
                 .setDurable(versions.durable())
                 .setMax(versions.max())
                 .setAppliedIndex(serving == null ? 0 : serving.status().appliedIndex())
-                .addAllSkipped(machine.runner().skipped()) // after the index, so that none up to there is missing
+                .addAllSkipped(
+                        StateRunner.of(machine).skipped()) // after the index, so that none up to there is missing
                 .build());
         responses.onCompleted();
     }

@@ -3,6 +3,7 @@ package io.raftkv.raft.node.snapshot;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.StorageException;
@@ -58,7 +59,7 @@ final class Checkpoints {
 
     private int durableVersion() {
         return stateMachine instanceof StoredStateMachine<?> stored
-                ? stored.runner().versions().durable()
+                ? StateRunner.of(stored).versions().durable()
                 : 0;
     }
 
