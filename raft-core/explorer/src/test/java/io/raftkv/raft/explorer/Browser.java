@@ -331,7 +331,13 @@ final class Browser implements AutoCloseable {
 
     @Override
     public void close() {
+        var children = process.descendants().toList();
         process.destroy();
-        process.onExit().join(); // it writes to its profile until then
+        process.onExit().join();
+        // They outlive the browser for a moment, and write to the profile that the test is about to delete.
+        children.forEach(ProcessHandle::destroyForcibly);
+        while (children.stream().anyMatch(child -> child.info().command().isPresent())) {
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 }
