@@ -20,6 +20,11 @@ public enum MarkerFile {
                     + " If that cluster is obsolete, stop its servers, delete the file DUPLICATE here, and start again. Otherwise keep"
                     + " this directory for the writes that only it has, and replace the member"),
 
+    /** Without this marker, a later snapshot of the leader would replace the only copy of these entries. */
+    LOST_WRITES(
+            "has committed entries that the leader lacks: the cluster has lost acknowledged writes, because another member runs with an"
+                    + " older copy of its data, or its disk ignores fsync. Recover the cluster from this directory alone, or keep a copy and replace this member"),
+
     /** Without this marker, a restarted server would answer again until the next comparison. */
     DIVERGED(
             "has a state that differs from that of a majority after the same commands. Check that apply is deterministic, and that"

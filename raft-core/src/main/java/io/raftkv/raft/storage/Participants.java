@@ -133,7 +133,8 @@ public final class Participants {
 
     /** Throws {@link StorageException} if a {@link MarkerFile} forbids this server to take part. */
     public void requireNoMarker() {
-        Stream.of(MarkerFile.INCOMPLETE, MarkerFile.DUPLICATE).forEach(marker -> marker.requireAbsent(disk));
+        Stream.of(MarkerFile.INCOMPLETE, MarkerFile.DUPLICATE, MarkerFile.LOST_WRITES)
+                .forEach(marker -> marker.requireAbsent(disk));
     }
 
     /** Sets {@link MarkerFile#DUPLICATE}, and returns the reason with which this server must stop. */

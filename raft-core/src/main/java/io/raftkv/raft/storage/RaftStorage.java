@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class RaftStorage implements AutoCloseable {
     private final Disk disk;
     private final AutoCloseable lock;
+    private final Identity identity;
+    private final CommitHint commitHint;
     private final VoteFile vote;
     private final SegmentedLog log;
     private final FreeSpace freeSpace;
@@ -37,6 +39,8 @@ public final class RaftStorage implements AutoCloseable {
         this.disk = disk;
         this.lock = lock;
         DataDirectory.prepare(disk, identity);
+        this.identity = identity;
+        commitHint = CommitHint.read(disk, identity);
         freeSpace = new FreeSpace(disk, options);
         vote = VoteFile.open(disk, identity);
         try {
@@ -251,6 +255,18 @@ public final class RaftStorage implements AutoCloseable {
      */
     public FreeSpace freeSpace() {
         return freeSpace;
+    }
+
+    /** The hint that was found at the start. */
+    public CommitHint commitHint() {
+        return commitHint;
+    }
+
+    /** Replaces the hint for the next start. */
+    public void writeCommitHint(CommitHint hint) {
+        if (failure == null) {
+            hint.write(disk, identity);
+        }
     }
 
     /** The servers that have taken part in the cluster. */

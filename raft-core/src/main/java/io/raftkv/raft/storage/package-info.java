@@ -16,6 +16,7 @@
  * <tr><td>{@code participants}</td><td>the servers that have taken part in the cluster, as far as this one knows, and the
  *     nonces of its bootstrap; without this file, both begin anew</td><td>as a new file when a server or a nonce is heard of
  *     for the first time, or a server was removed</td></tr>
+ * <tr><td>{@code commit}</td><td>an entry that is known to be committed; optional</td><td>in place, without an fsync</td></tr>
  * <tr><td>{@code log/00000000000000000001.log}, ...</td><td>the log; a segment is named after its first index</td>
  *     <td>appended, one fsync for each batch</td></tr>
  * <tr><td>{@code log/truncation}</td><td>the first entry to be deleted, while a truncation is in progress</td>
@@ -54,7 +55,7 @@
  * <caption>A block</caption>
  * <tr><th>bytes</th><th>content</th></tr>
  * <tr><td>0 to 7</td><td>magic number: {@code raftkv-i}, {@code -v}, {@code -t}, {@code -s}, {@code -l}, {@code
- *     -m} or {@code -p}</td></tr>
+ *     -m}, {@code -p} or {@code -h}</td></tr>
  * <tr><td>8 to 11</td><td>format version of this kind of file</td></tr>
  * <tr><td>12 to 15</td><td>CRC32C of everything else in the block</td></tr>
  * <tr><td>from 16</td><td>values of 8 bytes each, then zeros, unless the next table says otherwise</td></tr>
@@ -67,6 +68,7 @@
  * <tr><td>vote, at 0 and at 4096</td><td>1</td><td>4096</td> <td>cluster id, server id, sequence number, term, voted
  *     for</td></tr>
  * <tr><td>participants</td><td>1</td><td>varies</td><td>cluster id, server id, number of servers, their ids</td></tr>
+ * <tr><td>commit</td><td>1</td><td>64</td><td>cluster id, server id, index, term, proposal, current term</td></tr>
  * <tr><td>truncation</td><td>1</td><td>64</td><td>first index to be deleted</td></tr>
  * <tr><td>start of the log</td><td>1</td><td>varies</td><td>cluster id, server id, 1 or during a reset 2, index and
  *     term of the last entry that the snapshot replaces; then the configuration as in an entry</td></tr>

@@ -70,6 +70,7 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
 
     private void apply(Effects effects) {
         commitIndex = Math.max(commitIndex, effects.commitIndex());
+        parts.interceptors.completeness().observe(parts.unfinishedWrites.lastIndexNotCovered());
         parts.applyQueue.handOver(Math.min(commitIndex, parts.unfinishedWrites.lastIndexNotCovered()), parts.requests);
         if (!persisting && parts.applyQueue.isTimeToPersist(parts.config.persistEvery())) {
             persisting = true;
@@ -124,6 +125,7 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
     @Override
     public void snapshotArrived(InstallSnapshot request) {
         parts.inbox.complete(() -> {
+            parts.interceptors.completeness().check(request);
             long logStart = parts.raft.log().firstIndex() - 1;
             parts.step(new Input.MessageReceived(request));
             boolean wanted = parts.raft.log().firstIndex() - 1 > logStart;

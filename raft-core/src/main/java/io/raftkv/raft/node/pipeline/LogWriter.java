@@ -10,6 +10,7 @@ import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.StepObserver.Stage;
 import io.raftkv.raft.node.loop.FailStop;
+import io.raftkv.raft.storage.CommitHint;
 import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
@@ -82,6 +83,8 @@ final class LogWriter implements LoopBody {
     /** How often an idle loop checks for free space: other programs fill a disk, or empty it, while this server writes nothing. */
     private static final long CHECK_SPACE_EVERY_NANOS = 1_000_000_000;
 
+    private static final long WRITE_HINT_EVERY_NANOS = 20_000_000;
+
     private final ConcurrentLinkedQueue<Job> queue = new ConcurrentLinkedQueue<>();
 
     /**
@@ -89,6 +92,12 @@ final class LogWriter implements LoopBody {
      * machine must not wait for later writes.
      */
     private final AtomicReference<@Nullable ReadToApply> readToApply = new AtomicReference<>();
+
+    /** The latest hint that has not been written. */
+    private final AtomicReference<@Nullable CommitHint> hint = new AtomicReference<>();
+
+    private final boolean keepsHints;
+    private long writeHintAt = Long.MIN_VALUE;
 
     private final RaftStorage storage;
     private final LogFsync log;
@@ -115,6 +124,7 @@ final class LogWriter implements LoopBody {
             Consumer<Throwable> onFailure) {
         this.storage = storage;
         this.log = log;
+        this.keepsHints = CommitHint.isKeptOn(environment.disk());
         this.maxBytesPerFsync = maxBytesPerFsync;
         this.transport = environment.transport();
         this.observer = environment.observer();
@@ -131,6 +141,7 @@ final class LogWriter implements LoopBody {
 
     void close() {
         loop.close();
+        writeHint(writeHintAt);
         log.close();
     }
 
@@ -152,6 +163,23 @@ final class LogWriter implements LoopBody {
     void readToApply(long fromIndex, long lastIndex, long maxBytes) {
         readToApply.set(new ReadToApply(fromIndex, lastIndex, maxBytes));
         loop.wake();
+    }
+
+    /** Writes a hint soon, unless a later one replaces it first. */
+    void storeLater(CommitHint latest) {
+        if (keepsHints && hint.getAndSet(latest) == null) {
+            loop.wake();
+        }
+    }
+
+    /** Returns when the next hint is due. */
+    private long writeHint(long now) {
+        var due = now >= writeHintAt ? hint.getAndSet(null) : null;
+        if (due != null) {
+            storage.writeCommitHint(due);
+            writeHintAt = now + WRITE_HINT_EVERY_NANOS;
+        }
+        return hint.get() == null ? WHEN_WOKEN : writeHintAt;
     }
 
     /** The number of queued jobs. Slow, because it counts them; meant for metrics. */
@@ -195,7 +223,7 @@ final class LogWriter implements LoopBody {
         if (!queue.isEmpty() || storage.hasMoreToFree()) {
             loop.wake();
         }
-        return watchesSpace ? now + CHECK_SPACE_EVERY_NANOS : WHEN_WOKEN;
+        return Math.min(writeHint(now), watchesSpace ? now + CHECK_SPACE_EVERY_NANOS : WHEN_WOKEN);
     }
 
     /**

@@ -18,6 +18,7 @@ import io.raftkv.raft.node.interceptor.ApplyLag;
 import io.raftkv.raft.node.interceptor.DiskSpace;
 import io.raftkv.raft.node.interceptor.ElectionTiming;
 import io.raftkv.raft.node.interceptor.Interceptors;
+import io.raftkv.raft.node.interceptor.LeaderCompleteness;
 import io.raftkv.raft.node.interceptor.LostEntries;
 import io.raftkv.raft.node.interceptor.WipedServerGuard;
 import io.raftkv.raft.node.loop.FailStop;
@@ -159,6 +160,12 @@ public final class Pipeline<R> {
                 onFailure);
         this.interceptors = new Interceptors(
                 wipedServer,
+                new LeaderCompleteness(
+                        raft,
+                        environment.disk(),
+                        storage.commitHint(),
+                        environment.transport()::send,
+                        writer::storeLater),
                 lostEntries,
                 space,
                 hosting.pacing(),
