@@ -19,7 +19,7 @@ for values in replicas=0 replicas=1,backup.claimName=b,backup.restore=a.db,backu
   replicas=5,tls.serverSecret=s,tls.peerSecret=p,tls.backupSecret=b,backup.claimName=b,monitoring.dashboard=true \
   'networkPolicy=false,storage.className=fast,image.pullSecrets={a},nodeSelector.a=b,tolerations[0].operator=Exists,podAnnotations.a=b'; do
   helm lint --strict --quiet "$chart" --set "$values"
-  helm template kv "$chart" --namespace=raft-kv --set "$values" | dry_run
+  helm template kv "$chart" --namespace=raft-kv --set "createCluster=true,$values" | dry_run
 done
 # The API server does not know the kinds of cert-manager and of the Prometheus Operator.
 helm lint --strict --quiet "$chart" --set tls.certManager=true,backup.claimName=b,monitoring.prometheusOperator=true,monitoring.labels.a=b
@@ -33,6 +33,8 @@ rendered="$(helm template kv "$chart" --set 'heap=2g,flags.keyspace-urls={a=http
 [[ "$(grep -c 'port: 2579' <<<"$rendered")" == 3 ]] || fail "a keyspace's port is not in both services and the network policy"
 sed -n '/livenessProbe:/,/readinessProbe:/p' <<<"$rendered" | grep -q 'terminationGracePeriodSeconds: 30$' ||
   fail "a frozen server is killed only after the long grace period of its pod"
+[[ "$rendered" != *'name: kv-init-'* ]] || fail "helm template would create a cluster at each change of values"
+[[ "$(helm install kv "$chart" --namespace=new --dry-run=server)" == *'name: kv-init-'* ]] || fail "helm install creates no cluster"
 for wrong in replica=5 flags.a.b=c heap=1Gi tls.secret=a backup.restore=a.db tls.serverSecret=s,backup.claimName=b; do
   ! helm template kv "$chart" --set $wrong >/dev/null 2>&1 || fail "the chart accepts $wrong"
 done

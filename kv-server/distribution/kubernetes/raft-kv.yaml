@@ -1,4 +1,4 @@
-# Made from the chart by kubernetes/render. For other values or another namespace, use helm template --no-hooks.
+# Made from the chart by kubernetes/render. For other values or another namespace, use helm template --no-hooks --set createCluster=true.
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -265,7 +265,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: raft-kv-init-c2586e
+  name: raft-kv-init-bbfb28
   namespace: "raft-kv"
   labels:
     app.kubernetes.io/name: raft-kv

@@ -1,6 +1,10 @@
 # The number of members. Change it to grow or shrink the cluster; 0 stops the cluster and keeps its members.
 replicas: 3
 
+# Only for helm template and Argo CD, which cannot tell an installation from an upgrade: set it until the pods are ready for the
+# first time. If it stays set, a change of values creates an empty cluster after all volumes were lost.
+createCluster: false
+
 # The image that kv-server/distribution/image makes, in a registry of yours. The default tag is the chart's appVersion.
 image:
   repository: raft-kv

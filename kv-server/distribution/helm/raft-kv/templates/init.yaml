@@ -1,8 +1,10 @@
 {{- $name := include "raft-kv.name" . }}
 {{- $peerSecret := include "raft-kv.secret" (list . "peer") }}
+{{- /* Under helm template, every rendering counts as an installation, and lookup returns not even an empty list. */}}
+{{- $jobs := lookup "batch/v1" "Job" .Release.Namespace "" }}
+{{- $isNew := or .Values.createCluster (and .Release.IsInstall (not (empty $jobs))) }}
 {{- /* An upgrade may be the repair of an installation that has never worked. */}}
-{{- $isNew := .Release.IsInstall }}
-{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
+{{- range $jobs.items }}
 {{- if and (regexMatch (printf "^%s-init-[0-9a-f]{6}$" $name) .metadata.name) (not .status.succeeded) }}{{ $isNew = true }}{{ end }}
 {{- end }}
 {{- if and $isNew (not .Values.backup.restore) -}}
