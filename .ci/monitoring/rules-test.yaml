@@ -158,6 +158,23 @@ tests:
           - { labels: '{alertname="RaftKvSlowDisk"}', value: 1 }
           - { labels: '{alertname="RaftKvMemberLags"}', value: 1 }
 
+  - name: lasting refusals of another cluster and a waiting migration are reported
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_transport_refused_streams_total{job="raft-kv", instance="a", reason="other_cluster"}', values: 0x6 4x4 4+120x18 }
+      - { series: 'raftkv_keyspace_migration_needed_bytes{job="raft-kv", instance="a", keyspace="k"}', values: 0x10 9e7x19 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="RaftKvSplitBrain"}', value: 1 }
+          - { labels: '{alertname="RaftKvMigrationWaitsForSpace"}', value: 1 }
+
   - name: lost entries are reported even if no scrape has seen the gauge
     interval: 1m
     input_series:

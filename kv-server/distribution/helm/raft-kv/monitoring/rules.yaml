@@ -118,6 +118,13 @@ groups:
           summary: "Member {{ $labels.peer }} (see kvctl member list) does not catch up."
       # It lasts for an hour, because the next election hides the problem without solving it. The counter is for an election
       # that ends the gauge before it is scraped.
+      - alert: RaftKvSplitBrain
+        expr: rate(raft_transport_refused_streams_total{job=~".*raft-kv.*", reason=~"other_cluster|other_bootstrap"}[3m]) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          runbook: kv-server/docs/split-brain.md#split-brain-after-data-loss
+          summary: "{{ $labels.instance }} refuses members of another cluster. Both sides may accept writes."
       - alert: RaftKvMemberLostEntries
         expr: >
           max by (namespace, job, peer) (max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h])) > 0
@@ -227,6 +234,13 @@ groups:
         annotations:
           runbook: kv-server/docs/space.md#quota
           summary: "{{ $labels.instance }} has used 80 % of quota-backend-bytes. Compact, or raise the quota."
+      - alert: RaftKvMigrationWaitsForSpace
+        expr: raftkv_migration_needed_bytes{job=~".*raft-kv.*"} > 0 or raftkv_keyspace_migration_needed_bytes{job=~".*raft-kv.*"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          runbook: kv-server/docs/sizing.md#large-stores
+          summary: "{{ $labels.instance }} needs {{ $value | humanize1024 }}B to migrate its store. Enlarge the disk, or raise the quota."
       # Without a quota, etcd_server_quota_backend_bytes is what the disk can hold.
       - alert: RaftKvFullWithinADay
         expr: predict_linear(raftkv_db_bytes{job=~".*raft-kv.*"}[6h], 86400) > etcd_server_quota_backend_bytes

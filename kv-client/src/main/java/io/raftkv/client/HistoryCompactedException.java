@@ -11,7 +11,10 @@ public final class HistoryCompactedException extends RequestRefusedException {
 
     HistoryCompactedException(long wanted, long compactRevision) {
         super(
-                "the watch cannot continue at revision " + wanted + ", because the history was compacted at revision "
+                "the watch cannot continue at revision " + wanted
+                        + (wanted > compactRevision
+                                ? ", a future revision from before a restore or a split brain: the cluster is at revision "
+                                : ", because the history was compacted at revision ")
                         + compactRevision,
                 "OUT_OF_RANGE",
                 null);

@@ -31,6 +31,7 @@ import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.ClusterMember;
 import io.raftkv.server.members.MemberRemovedException;
 import io.raftkv.server.members.PeerClient;
+import io.raftkv.server.members.WalDirectory;
 import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.observe.Meters;
 import io.raftkv.server.observe.MetricsPage;
@@ -127,9 +128,16 @@ public final class KvServer implements AutoCloseable {
                 "heap-return", HeapReturn.BETWEEN_LOOKS, HeapReturn.BETWEEN_LOOKS, HeapReturn.ofThisProcess()::look);
         var tokens = Tokens.of(config.auth().tokens());
         var monitoring = new Monitoring(config, parts);
-        var peerClient = new PeerClient(config.peerSecurity());
+        var peerClient = new PeerClient(config);
+        if (config.peerTls().allowsPlaintext()) {
+            LOG.warn(
+                    "the peer port also accepts plain text, without a certificate; when all members have certificates, change"
+                            + " this URL to https:// peerUrls={}",
+                    config.peer().listen());
+        }
         var waitingPorts = parts.add(new WaitingPorts(config));
         requireAccess(config.dataDir());
+        WalDirectory.check(config);
         ForcedCluster.prepare(config, peerClient, waitingPorts::show);
         var bootstrap = new Bootstrap(config, peerClient, waitingPorts::show);
         if (!bootstrap.hasData()) {
@@ -147,7 +155,8 @@ public final class KvServer implements AutoCloseable {
         var budget = parts.add(MemoryBudget.ofThisProcess());
         budget.register(meters.registry());
         var forwarding = new ForwardingService(local, budget, () -> ThreadShare.pool("forwarded", 1));
-        var transport = parts.add(ThisMachine.transport(config, identity, List.of(discovery, forwarding), meters));
+        var transport =
+                parts.add(ThisMachine.transport(config, identity, peerClient, List.of(discovery, forwarding), meters));
         var machine = new ThisMachine(
                 config, identity, clock, meters, transport, discovery, peerClient, tokens, monitoring.observer(meters));
 

@@ -218,9 +218,7 @@ class ExistingSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --wal-dir=/fast           | --wal-dir '/fast' is not supported: the log is in the data directory; use a symbolic link to move it
             --host-whitelist=db1      | --host-whitelist 'db1' is not supported: requests are accepted for every host name
-            --peer-crl-file=revoked   | --peer-crl-file 'revoked' is not supported: revoked certificates of members are still accepted
             """)
     void whatWouldBeTrustedInVainIsRefused(String flag, String message) {
         assertThatThrownBy(() -> parse(Map.of(), flag))

@@ -208,6 +208,38 @@ class FullDiskTest {
         }
     }
 
+    /** With {@code --wal-dir}, because the log's own disk then says nothing about the store's. */
+    @Test
+    void commandsOfTheRunbookMakeRoom(@TempDir Path large) throws Exception {
+        var commands = Files.readAllLines(Path.of("docs/disk-full.md")).stream()
+                .filter(line -> line.startsWith("$ kvctl "))
+                .map(line -> line.replaceAll("^\\$ kvctl | \\| grep .*", ""))
+                .toList();
+        assertThat(run("mount", "-o", "remount,size=" + 2 * DISK_BYTES, directory.toString()))
+                .isZero();
+        try (var cluster = new OperatedCluster(directory, 1);
+                var client = cluster.client(1, "default")) {
+            cluster.startWith(1, "--wal-dir=" + large);
+            var value = new byte[VALUE_BYTES];
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 1_000; i++) {
+                            random.nextBytes(value);
+                            client.put(Put.of(ByteString.copyFromUtf8("logs/" + i), ByteString.copyFrom(value)));
+                        }
+                    })
+                    .hasMessageContaining("space exceeded");
+
+            String output = "";
+            for (String command : commands) {
+                String revision = output.replaceAll("(?s).*\"revision\":(\\d+).*", "$1");
+                output = cluster.kvctl(1, command.replace("48211", revision)).ok();
+            }
+
+            await().ignoreExceptions().until(() -> client.put("after", "") != null);
+            assertThat(free()).isGreaterThan(DISK_BYTES / MIB);
+        }
+    }
+
     @Test
     void memberWhoseDiskIsFullOfDataLivesUntilClientsHaveMadeRoom() throws Exception {
         var place = TestServers.place("n1");

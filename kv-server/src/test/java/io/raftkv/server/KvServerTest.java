@@ -9,6 +9,7 @@ import io.raftkv.client.KvClientConfig;
 import io.raftkv.common.FreePorts;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
@@ -175,7 +176,9 @@ class KvServerTest {
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
         assertThatThrownBy(() -> KvServer.start(other, PatientClock.SHARED))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("belongs to member");
@@ -279,7 +282,9 @@ class KvServerTest {
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
     }
 
     private static KvClient client(ServerConfig config) {

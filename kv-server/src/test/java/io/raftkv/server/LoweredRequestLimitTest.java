@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.Member;
 import io.raftkv.client.Put;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
@@ -73,6 +74,8 @@ class LoweredRequestLimitTest {
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
     }
 }

@@ -2,20 +2,31 @@ package io.raftkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Member;
+import io.raftkv.raft.tls.PemFile;
+import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.members.PeerClient;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +64,104 @@ class PeerTlsTest {
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageStartingWith("no member of --initial-cluster could tell this server its id");
             }
+        }
+    }
+
+    @Test
+    void peerWithAnotherNameOrARevokedCertificateIsRefused() throws Exception {
+        var member = selfSigned(directory);
+        var revoked = selfSigned(Files.createDirectory(directory.resolve("revoked")));
+        Path ca = directory.resolve("all.pem");
+        var stranger = new PeerSecurity.Tls(
+                directory.resolve("app.pem"), directory.resolve("app.key"), ca, PeerSecurity.ClientAuth.REQUIRED);
+        SelfSigned.create("CN=app", List.of("app.test"), Duration.ofDays(1))
+                .write(stranger.certificate(), stranger.privateKey());
+        Files.writeString(
+                ca,
+                String.join(
+                        "\n",
+                        Files.readString(member.certificate()),
+                        Files.readString(revoked.certificate()),
+                        Files.readString(stranger.certificate())));
+        var serial = new PemFile("revoked", revoked.certificate())
+                .certificates()
+                .getFirst()
+                .getSerialNumber();
+        Path list = directory.resolve("revoked.crl");
+        assertThat(new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                        .toString(),
+                                "-gencrl",
+                                "-alias",
+                                "member",
+                                "-id",
+                                serial.toString(),
+                                "-file",
+                                list.toString(),
+                                "-keystore",
+                                directory.resolve("revoked/keys.p12").toString(),
+                                "-storepass",
+                                PASSWORD)
+                        .start()
+                        .waitFor())
+                .isZero();
+        var checks = Map.of(
+                "--peer-cert-allowed-cn=other,member",
+                stranger,
+                "--peer-cert-allowed-hostname=127.0.0.1",
+                stranger,
+                "--peer-crl-file=" + list,
+                revoked);
+
+        try (var cluster = new OperatedCluster(directory, 1).withPeerTls()) {
+            var url = List.of(Url.parse("peer", cluster.peerUrl(1)));
+            var files = List.of(
+                    "--peer-cert-file=" + member.certificate(),
+                    "--peer-key-file=" + member.privateKey(),
+                    "--peer-trusted-ca-file=" + ca);
+            Function<PeerSecurity.Tls, PeerClient> as = own -> new PeerClient(ServerCommand.parse(
+                            Stream.concat(
+                                            files.stream(),
+                                            Stream.of(
+                                                    "--listen-peer-urls=https://127.0.0.1:1",
+                                                    "--peer-client-cert-file=" + own.certificate(),
+                                                    "--peer-client-key-file=" + own.privateKey()))
+                                    .toList(),
+                            Map.of(),
+                            new PrintWriter(Writer.nullWriter()))
+                    .orElseThrow());
+            checks.forEach((flag, refused) -> {
+                cluster.startWith(
+                        1, Stream.concat(files.stream(), Stream.of(flag)).toArray(String[]::new));
+                var accepted = refused.equals(stranger) ? revoked : stranger;
+                await(flag).until(() -> !as.apply(accepted).survey(url).isEmpty());
+                assertThat(as.apply(refused).survey(url)).as(flag).isEmpty();
+                assertThat(new PeerClient(new PeerSecurity.Plaintext()).survey(url))
+                        .isEmpty();
+                cluster.stop(1);
+            });
+        }
+    }
+
+    @Test
+    void callsAreForwardedAtEachStageOfASwitchToTls() {
+        try (var cluster = new OperatedCluster(directory, 2)) {
+            cluster.start(1, 2);
+            cluster.kvctl(1, "keyspace add a --replicas=1").ok();
+            cluster.kvctl(1, "keyspace add b --replicas=1").ok();
+            for (int round = 1; round <= 2; round++) {
+                for (int member = 1; member <= 2; member++) {
+                    cluster.stop(member);
+                    cluster.startWith(member, "--peer-auto-tls");
+                    for (String keyspace : List.of("a", "b")) {
+                        cluster.kvctl(1, "get k --keyspace=" + keyspace).ok();
+                        cluster.kvctl(2, "get k --keyspace=" + keyspace).ok();
+                    }
+                }
+                cluster.withPeerTls();
+            }
+            await().untilAsserted(() ->
+                    assertThat(cluster.kvctl(1, "member list").ok()).contains(cluster.peerUrl(1), cluster.peerUrl(2)));
         }
     }
 

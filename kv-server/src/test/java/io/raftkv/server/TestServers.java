@@ -9,6 +9,7 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.common.FreePorts;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
@@ -130,7 +131,9 @@ final class TestServers implements AutoCloseable {
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
     }
 
     /** Forms a cluster, and waits until all members know the leader and all names are known. */

@@ -105,9 +105,8 @@ public final class Kvctl {
 
     private static int run(CommandWords line, InputStream in, PrintStream out, PrintStream err) {
         var errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
-        int code = new Kvctl(line.charset(), in, out)
-                .commandLine(line.words())
-                .registerConverter(Endpoint.class, Kvctl::endpoint)
+        var command = new Kvctl(line.charset(), in, out).commandLine(line.words());
+        int code = command.registerConverter(Endpoint.class, Kvctl::endpoint)
                 .registerConverter(Duration.class, Kvctl::duration)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
@@ -117,7 +116,7 @@ public final class Kvctl {
                 .setErr(errors)
                 .setParameterExceptionHandler(Kvctl::badUsage)
                 .setExecutionExceptionHandler(Kvctl::failed)
-                .execute(line.words().toArray(String[]::new));
+                .execute(FlagOrder.afterCommand(command, line.words()));
         out.flush();
         return code;
     }

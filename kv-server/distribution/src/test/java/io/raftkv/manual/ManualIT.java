@@ -35,7 +35,7 @@ class ManualIT {
     /** Flags of shell scripts and of other programs, and flags that a page names because we lack them. */
     private static final Set<String> OTHER_FLAGS =
             Set.of(("--archive --auth-jwt-token --cors --debug --discovery-srv --http --keepalive-time"
-                            + " --max-recv-bytes --no-block --peer-crl-file --print --progress-notify --storage.tsdb.retention.time --stream"
+                            + " --max-recv-bytes --no-block --print --progress-notify --storage.tsdb.retention.time --stream"
                             + " --privileged --enable-native-access --sun-misc-unsafe-memory-access")
                     .split(" ", -1));
 

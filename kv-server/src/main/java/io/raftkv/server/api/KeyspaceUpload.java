@@ -11,6 +11,7 @@ import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.backup.restore.BackupException;
+import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
@@ -151,7 +152,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         }
         try {
             receive(first, file);
-            long floor = first.getRaiseRevision() ? StoreRestore.floorAt(Instant.now()) : 0;
+            long floor = first.getRaiseRevision() ? RevisionFloor.at(Instant.now()) : 0;
             return site.prepare(file, new StoreRestore(StoreRestore.AuthPolicy.KEPT, first.getBumpRevision(), floor));
         } catch (BackupException unusable) {
             throw invalid(String.valueOf(unusable.getMessage()).replace(file.toString(), "the file"));

@@ -27,23 +27,16 @@ final class IgnoredFlags {
 
     /** Flags that are only accepted with these values, or with an empty one. All others may have any value. */
     static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
-            Map.entry("--wal-dir", Set.of()),
             Map.entry("--discovery", Set.of()),
             Map.entry("--discovery-srv", Set.of()),
             Map.entry("--discovery-endpoints", Set.of()),
             Map.entry("--discovery-token", Set.of()),
-            Map.entry("--peer-client-cert-file", Set.of()),
-            Map.entry("--peer-client-key-file", Set.of()),
-            Map.entry("--peer-cert-allowed-cn", Set.of()),
-            Map.entry("--peer-cert-allowed-hostname", Set.of()),
-            Map.entry("--peer-crl-file", Set.of()),
             Map.entry("--host-whitelist", Set.of("*")),
             Map.entry("--proxy", Set.of("off")));
 
     /** The flags by name, with the reason in place of a description. */
     static final Map<String, Flag> ALL = inOrder(
             // Storage.
-            text("--wal-dir", "the log is in the data directory; use a symbolic link to move it"),
             text("--max-snapshots", "old files are deleted automatically"),
             text("--max-wals", "old files are deleted automatically"),
             text("--backend-batch-interval", STORAGE),
@@ -82,11 +75,6 @@ final class IgnoredFlags {
             // Connections and requests.
             text("--client-cert-file", "the server does not connect to itself"),
             text("--client-key-file", "the server does not connect to itself"),
-            text("--peer-client-cert-file", "a member uses --peer-cert-file in both directions"),
-            text("--peer-client-key-file", "a member uses --peer-key-file in both directions"),
-            text("--peer-cert-allowed-cn", "every certificate of --peer-trusted-ca-file is accepted"),
-            text("--peer-cert-allowed-hostname", "every certificate of --peer-trusted-ca-file is accepted"),
-            text("--peer-crl-file", "revoked certificates of members are still accepted"),
             toggle("--peer-skip-client-san-verification", "addresses of connecting members are not checked"),
             text("--cors", "web pages of other origins have no access"),
             text("--host-whitelist", "requests are accepted for every host name"),

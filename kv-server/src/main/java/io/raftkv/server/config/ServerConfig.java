@@ -1,6 +1,7 @@
 package io.raftkv.server.config;
 
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param traceFile receives each step of Raft; null for no trace
  * @param requestLogs which requests are logged as slow, and the audit log
  * @param keyspaces how this machine carries keyspaces besides the first
+ * @param peerTls the settings beyond {@code peerSecurity}
+ * @param walDir the directory of the logs; null for the data directory
  */
 public record ServerConfig(
         String name,
@@ -49,7 +52,9 @@ public record ServerConfig(
         AuthSettings auth,
         @Nullable Path traceFile,
         RequestLogs requestLogs,
-        KeyspaceSettings keyspaces) {
+        KeyspaceSettings keyspaces,
+        PeerTlsPolicy peerTls,
+        @Nullable Path walDir) {
 
     /** Whether a test can set the server's clock. */
     public enum FaultInjection {
@@ -130,12 +135,7 @@ public record ServerConfig(
                 client.listen(),
                 Stream.concat(metricsUrls.stream(), keyspaces.urls().stream()).toList(),
                 clientSecurity);
-        UrlRules.requirePeerScheme("--listen-peer-urls", peer.listen(), peerSecurity);
-        UrlRules.requirePeerScheme("--initial-advertise-peer-urls", peer.advertise(), peerSecurity);
-        UrlRules.requirePeerScheme(
-                "--initial-cluster",
-                cluster.members().stream().map(InitialMember::peerUrl).toList(),
-                peerSecurity);
+        UrlRules.requirePeerSchemes(peer, cluster, peerSecurity);
         UrlRules.requireDifferentPorts(client, peer, metricsUrls, keyspaces.urls());
     }
 

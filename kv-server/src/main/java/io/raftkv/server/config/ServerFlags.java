@@ -18,6 +18,10 @@ final class ServerFlags {
             FLAGS.text("--name", "NAME", "default", "This member's name, as in --initial-cluster.");
     private static final Flag DATA_DIR =
             FLAGS.text("--data-dir", "DIR", "The data directory, used by this member only. Default: <name>.data");
+    private static final Flag WAL_DIR = FLAGS.text(
+            "--wal-dir",
+            "DIR",
+            "A directory for this member's Raft logs, usually on another disk. Default: the data directory");
     private static final Flag CLIENT_URLS = FLAGS.text(
             "--listen-client-urls",
             "URLS",
@@ -229,13 +233,15 @@ final class ServerFlags {
                 : InitialMember.parseList(initialCluster);
         var metricsUrls = values.textOrNull(METRICS_URLS);
         var traceFile = values.textOrNull(TRACE_FILE);
+        var walDir = values.textOrNull(WAL_DIR);
         var tls = new TlsFlags(values);
+        var peerTls = tls.peerTlsPolicy(peerUrls.listen().getFirst());
         return new ServerConfig(
                 name,
-                dataDirOf(dataDir == null ? name + ".data" : dataDir),
+                directoryOf(DATA_DIR, dataDir == null ? name + ".data" : dataDir),
                 clientUrls,
                 peerUrls,
-                tls.peerSecurity(),
+                tls.peerSecurity(peerTls),
                 tls.clientSecurity(),
                 clientConnections(),
                 new InitialCluster(
@@ -266,7 +272,9 @@ final class ServerFlags {
                 auth(),
                 traceFile == null ? null : Path.of(traceFile),
                 new RequestLogFlags(values).requestLogs(),
-                KeyspaceFlags.settings(values));
+                KeyspaceFlags.settings(values),
+                peerTls,
+                walDir == null ? null : directoryOf(WAL_DIR, walDir));
     }
 
     private AuthSettings auth() {
@@ -346,14 +354,14 @@ final class ServerFlags {
     }
 
     /** A server would begin an empty store in a directory that the operator has not meant. One that exists may have data. */
-    private static Path dataDirOf(String text) {
+    private static Path directoryOf(Flag flag, String text) {
         if (text.endsWith("\r") && !Files.exists(Path.of(text))) {
-            throw new StartRefusedException(
-                    "--data-dir ends with a carriage return: save the file that sets it with LF line ends, not CR LF");
+            throw new StartRefusedException(flag.name()
+                    + " ends with a carriage return: save the file that sets it with LF line ends, not CR LF");
         }
         if (text.startsWith("~/") && !Files.exists(Path.of(text))) {
             throw new StartRefusedException(
-                    "--data-dir " + text + " begins with ~, which only a shell replaces: write the whole path");
+                    flag.name() + " " + text + " begins with ~, which only a shell replaces: write the whole path");
         }
         return Path.of(text);
     }

@@ -1,7 +1,10 @@
 package io.raftkv.server.config;
 
+import io.raftkv.raft.tls.AcceptedCertificates.Names;
+import io.raftkv.raft.tls.PemFile;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -45,8 +48,8 @@ public final class TlsFlags {
     public static final Flag PEER_CERT_FILE = FLAGS.text(
             "--peer-cert-file",
             "FILE",
-            "This member's certificate for connections between members, in PEM. With it, these connections are secured by"
-                    + " TLS, and all peer URLs are https://.");
+            "This member's certificate for connections between members, in PEM. With an http:// peer URL,"
+                    + " the member also accepts plain text, while the cluster switches to TLS.");
     public static final Flag PEER_KEY_FILE =
             FLAGS.text("--peer-key-file", "FILE", "The private key of that certificate, in PEM without a password.");
     static final Flag PEER_TRUSTED_CA_FILE = FLAGS.text(
@@ -55,6 +58,22 @@ public final class TlsFlags {
             "The certificate authorities that sign the members' certificates, in PEM.");
     static final Flag PEER_CLIENT_CERT_AUTH =
             FLAGS.off("--peer-client-cert-auth", "Require a certificate from members that connect to this one, too.");
+    static final Flag PEER_CLIENT_CERT_FILE = FLAGS.text(
+            "--peer-client-cert-file",
+            "FILE",
+            "The certificate with which this member connects to others. Default: --peer-cert-file");
+    static final Flag PEER_CLIENT_KEY_FILE =
+            FLAGS.text("--peer-client-key-file", "FILE", "The private key of that certificate.");
+    static final Flag PEER_CERT_ALLOWED_CN = FLAGS.text(
+            "--peer-cert-allowed-cn",
+            "NAME,...",
+            "Accept only members whose certificate has one of these common names.");
+    static final Flag PEER_CERT_ALLOWED_HOSTNAME = FLAGS.text(
+            "--peer-cert-allowed-hostname",
+            "NAME,...",
+            "Accept only members whose certificate is valid for one of these names or addresses.");
+    static final Flag PEER_CRL_FILE =
+            FLAGS.text("--peer-crl-file", "FILE", "Revoked certificates of members, as a certificate revocation list.");
     static final Flag PEER_AUTO_TLS = FLAGS.off(
             "--peer-auto-tls",
             "Encrypt connections between members without certificates, if --peer-cert-file is not set. Anyone who can"
@@ -142,12 +161,17 @@ public final class TlsFlags {
      *
      * @throws StartRefusedException if a setting is missing, or would have no effect
      */
-    PeerSecurity peerSecurity() {
+    PeerSecurity peerSecurity(PeerTlsPolicy policy) {
         var certificate = pathOrNull(PEER_CERT_FILE);
         var key = pathOrNull(PEER_KEY_FILE);
         var caCertificates = pathOrNull(PEER_TRUSTED_CA_FILE);
-        boolean clientAuth = values.isOn(PEER_CLIENT_CERT_AUTH);
-        if (certificate == null && key == null && caCertificates == null && !clientAuth) {
+        // A check of certificates would be useless if a peer could present none.
+        boolean clientAuth = values.isOn(PEER_CLIENT_CERT_AUTH) || policy.restrictsPeers();
+        if (certificate == null
+                && key == null
+                && caCertificates == null
+                && !clientAuth
+                && policy.clientFiles().isEmpty()) {
             return values.isOn(PEER_AUTO_TLS) ? new PeerSecurity.Encrypted(options()) : new PeerSecurity.Plaintext();
         }
         if (certificate == null || key == null || caCertificates == null) {
@@ -160,6 +184,37 @@ public final class TlsFlags {
                 caCertificates,
                 clientAuth ? PeerSecurity.ClientAuth.REQUIRED : PeerSecurity.ClientAuth.NONE,
                 options());
+    }
+
+    /** The further settings for a member that listens at this peer URL. */
+    PeerTlsPolicy peerTlsPolicy(Url listen) {
+        var certificate = pem(PEER_CLIENT_CERT_FILE);
+        var key = pem(PEER_CLIENT_KEY_FILE);
+        if (certificate.isPresent() != key.isPresent()) {
+            throw new StartRefusedException("--peer-client-cert-file and --peer-client-key-file need each other");
+        }
+        boolean hasTls = pem(PEER_CERT_FILE).isPresent() || values.isOn(PEER_AUTO_TLS);
+        return new PeerTlsPolicy(
+                certificate.map(file -> new PeerTlsPolicy.ClientFiles(file, key.orElseThrow())),
+                pem(PEER_CRL_FILE),
+                names(PEER_CERT_ALLOWED_HOSTNAME),
+                names(PEER_CERT_ALLOWED_CN),
+                hasTls && listen.scheme() == Url.Scheme.HTTP);
+    }
+
+    private Optional<PemFile> pem(Flag flag) {
+        return Optional.ofNullable(pathOrNull(flag)).map(path -> new PemFile(flag.name(), path));
+    }
+
+    private Names names(Flag flag) {
+        var text = values.textOrNull(flag);
+        if (text == null || text.isBlank()) {
+            return Names.ANY;
+        }
+        if (list(flag).isEmpty() || list(flag).contains("")) {
+            throw new StartRefusedException(flag.name() + " '" + text + "': a name is empty");
+        }
+        return new Names(flag.name(), list(flag));
     }
 
     private TlsOptions options() {

@@ -27,15 +27,30 @@ final class UrlRules {
         }
     }
 
-    static void requirePeerScheme(String flag, List<Url> urls, PeerSecurity security) {
-        boolean secured = !(security instanceof PeerSecurity.Plaintext);
+    /** The other members may have either scheme, because a cluster switches to TLS one member at a time. */
+    static void requirePeerSchemes(Urls peer, InitialCluster cluster, PeerSecurity security) {
+        if (security instanceof PeerSecurity.Plaintext) {
+            requireHttp("--listen-peer-urls", peer.listen());
+            requireHttp("--initial-advertise-peer-urls", peer.advertise());
+            requireHttp(
+                    "--initial-cluster",
+                    cluster.members().stream().map(InitialMember::peerUrl).toList());
+        }
+        if (Stream.concat(peer.listen().stream(), peer.advertise().stream())
+                        .map(Url::scheme)
+                        .distinct()
+                        .count()
+                > 1) {
+            throw new StartRefusedException(
+                    "--listen-peer-urls and --initial-advertise-peer-urls mix http:// and https://: use one scheme in both");
+        }
+    }
+
+    private static void requireHttp(String flag, List<Url> urls) {
         for (var url : urls) {
-            if (secured != (url.scheme() == Url.Scheme.HTTPS)) {
-                throw new StartRefusedException(flag + " " + url + ": "
-                        + (secured
-                                ? "--peer-cert-file secures the connections between members, so this must be https://,"
-                                        + " on all members"
-                                : "https needs --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"));
+            if (url.scheme() == Url.Scheme.HTTPS) {
+                throw new StartRefusedException(flag + " " + url
+                        + ": https needs --peer-cert-file, --peer-key-file and --peer-trusted-ca-file");
             }
         }
     }

@@ -28,6 +28,9 @@ sealed interface Directory {
     /** The directory does not exist, or contains no data of a member. */
     record Empty(Path path) implements Directory {}
 
+    /** It has committed entries that the other members have lost. */
+    record WithLostWrites(Path path, String reason) implements Directory {}
+
     /** The directory could not be examined, which says nothing about its data. */
     record Unreadable(Path path, String reason) implements Directory {}
 

@@ -42,6 +42,11 @@ final class DirectoryFindings {
                         path + " contains no data of a member",
                         "check the path, and that its disk is mounted. If the data is lost, and a majority of the members runs, start the server with"
                                 + " --rebuild-from-peers=ID; 'kvctl member list' shows the id");
+            case Directory.WithLostWrites(var path, var reason) ->
+                report(
+                        Problem.WRITES_LOST,
+                        reason,
+                        "do not rebuild this member before you have run 'kvutl recover " + path + " --save=DIR'");
             case Directory.Unreadable(var path, var reason) ->
                 report(
                         Problem.NO_ANSWER,

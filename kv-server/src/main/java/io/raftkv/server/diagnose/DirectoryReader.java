@@ -8,10 +8,12 @@ import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.DataParts;
 import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.recovery.StoppedMember;
 import io.raftkv.server.recovery.StoredReplica;
 import io.raftkv.server.store.DamagedStoreException;
+import io.raftkv.server.store.ProcessLimits;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -37,13 +39,17 @@ final class DirectoryReader {
             if (Files.isDirectory(path.resolve("member"))) {
                 return new Directory.Unreadable(path, "it has the data of an etcd");
             }
+            var lostWrites = DataParts.lostWrites(path);
+            if (lostWrites.isPresent()) {
+                return new Directory.WithLostWrites(path, lostWrites.get());
+            }
             owner = StoredIdentity.of(path);
             if (owner == null) {
                 return Files.exists(path.resolve("raft/identity"))
                         ? new Directory.Damaged(path, null, "the file 'member' is missing", List.of())
                         : new Directory.Empty(path);
             }
-            try (var member = StoppedMember.open(path, owner, Path.of(System.getProperty("java.io.tmpdir")))) {
+            try (var member = StoppedMember.open(path, owner, ProcessLimits.temporaryDirectory())) {
                 return read(member);
             }
         } catch (StorageException | StartRefusedException refused) {

@@ -76,8 +76,8 @@ final class ServerLog {
                     "found a member with an older copy of its data",
                     "stop that member, and start it with --rebuild-from-peers"),
             new Rule(
-                    Problem.DATA_LOST,
-                    "cause=asked to delete entries from \\d+, but they are committed",
+                    Problem.WRITES_LOST,
+                    "has committed entries that the leader lacks|cause=asked to delete entries from \\d+, but they are committed",
                     "has acknowledged writes that the leader lacks, so another member has lost data",
                     "do not rebuild this member before you have saved its data with 'kvutl recover --save'"),
             new Rule(

@@ -8,7 +8,6 @@ import io.raftkv.raft.node.SystemEnvironment;
 import io.raftkv.raft.node.TraceFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.port.WaitingPorts;
@@ -31,6 +30,7 @@ import io.raftkv.server.members.PeerUrlWatch;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.members.RemovalWatch;
 import io.raftkv.server.members.RetirementWatch;
+import io.raftkv.server.members.WalDirectory;
 import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.replica.Hosting;
 import io.raftkv.server.replica.Replica;
@@ -93,7 +93,7 @@ public final class FirstMember {
         this.identity = machine.identity();
         this.parts = parts;
         var readers = parts.add(readers("read-"));
-        this.disk = NioDisk.open(config.dataDir().resolve("raft"));
+        this.disk = WalDirectory.open(config, WalDirectory.FIRST);
         this.replica = openReplica(readers, bootstrap, waitingPorts);
         var node = replica.node();
         this.leaderTransfer =

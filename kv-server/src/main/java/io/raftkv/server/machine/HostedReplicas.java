@@ -6,6 +6,7 @@ import io.raftkv.raft.host.RaftHost;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.Scheduler;
+import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
@@ -20,6 +21,7 @@ import io.raftkv.server.lifecycle.SharedScheduler;
 import io.raftkv.server.maintenance.DiskUse;
 import io.raftkv.server.maintenance.FreeSpaceWatch;
 import io.raftkv.server.members.FormerData;
+import io.raftkv.server.members.WalDirectory;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.rocksdb.DamageListener;
 import io.raftkv.server.store.rocksdb.SharedRocks;
@@ -171,7 +173,8 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                 damage -> fail(new StorageException(
                         withoutAdvice(damage) + ". The next start checks it, and moves it aside if necessary",
                         damage))));
-        var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
+        var host = parts.add(
+                RaftHost.open(config, environment, WalDirectory.open(machine.config(), WalDirectory.KEYSPACES)));
         stopped.addAll(host.replicas());
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));
@@ -257,7 +260,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                     storage.freeSpace()::written,
                     parts);
             var unused = node.failure().whenComplete((none, cause) -> {
-                if (isOfTheDisk(RaftNode.causeOf(cause), storage.rocks())) {
+                if (isOfTheDisk(RaftNode.causeOf(cause), storage.rocks()) || hasLostWrites(replica)) {
                     fail(cause);
                 }
             });
@@ -271,6 +274,11 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         } finally {
             KeyspaceInLog.enter(outer);
         }
+    }
+
+    /** Such a replica must not be replaced, so the server stops until the operator has decided. */
+    private boolean hasLostWrites(Replica replica) {
+        return Files.exists(directory.resolve("raft/replicas/" + replica).resolve(MarkerFile.LOST_WRITES.name()));
     }
 
     /** Whether the file system or RocksDB has reported an error. Wrong contents with a right checksum concern only one replica. */
@@ -295,6 +303,9 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     @Override
     public void delete(Replica replica) {
+        if (hasLostWrites(replica)) {
+            throw new StorageException("it has writes that the other replicas have lost");
+        }
         stopped.remove(replica);
         if (shared != null) {
             shared.freeSpace().written();

@@ -65,17 +65,26 @@ public record ThisMachine(
      * @param services further services of the peer port
      */
     public static GrpcTransport transport(
-            ServerConfig config, ClusterIdentity identity, List<BindableService> services, Meters meters) {
+            ServerConfig config,
+            ClusterIdentity identity,
+            PeerClient peers,
+            List<BindableService> services,
+            Meters meters) {
         var listen = config.peer().listen().stream()
                 .map(url -> url.resolve("--listen-peer-urls"))
                 .toList();
         // The map of peers is empty, because the node takes their addresses from the Raft configuration.
-        var transport = new GrpcTransport(
-                GrpcTransportConfig.of(identity.clusterId(), Catalog.FIRST_GROUP, identity.memberId(), listen, Map.of())
-                        .withLimits(MAX_PEER_MESSAGE_BYTES, MAX_QUEUED_BYTES_PER_PEER)
-                        .withSecurity(config.peerSecurity())
-                        .withServices(services),
-                meters.registry());
+        var transport = peers.channels()
+                .newTransport(
+                        GrpcTransportConfig.of(
+                                        identity.clusterId(),
+                                        Catalog.FIRST_GROUP,
+                                        identity.memberId(),
+                                        listen,
+                                        Map.of())
+                                .withLimits(MAX_PEER_MESSAGE_BYTES, MAX_QUEUED_BYTES_PER_PEER)
+                                .withServices(services),
+                        meters.registry());
         // Others may send messages for a replica before this machine has heard of it. They will repeat them.
         transport.onFreight(early -> {});
         return transport;

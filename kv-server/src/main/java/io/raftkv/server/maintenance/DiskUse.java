@@ -36,6 +36,11 @@ public record DiskUse(Path dataDir) {
         gauge(registry, "raftkv.log", "Size of the log's files, including preallocated space", this::logBytes);
         gauge(registry, "raftkv.db", "Size of the store, as shown by endpoint status", store::sizeInBytes);
         gauge(registry, "raftkv.db.in.use", "The part of the store's size that is in use", store::liveSizeInBytes);
+        gauge(
+                registry,
+                "raftkv.migration.needed",
+                "Space for which the store's migration waits; otherwise 0",
+                store.migration()::neededBytes);
         if (quotaBytes > 0) {
             gauge(registry, "raftkv.quota", "Size of the store at which puts are refused", () -> quotaBytes);
         }
@@ -70,9 +75,15 @@ public record DiskUse(Path dataDir) {
                 .register(registry);
     }
 
+    /** The log may be on another disk. */
+    private File fullest() {
+        File log = dataDir.resolve("raft").toFile();
+        return log.exists() && log.getUsableSpace() < dataDir.toFile().getUsableSpace() ? log : dataDir.toFile();
+    }
+
     private double freeBytes() {
         try {
-            return NioDisk.usableBytes(dataDir);
+            return NioDisk.usableBytes(fullest().toPath());
         } catch (IOException e) {
             LOG.debug("could not read the free space of the disk dataDir={}", dataDir, e);
             return Double.NaN;
@@ -80,7 +91,7 @@ public record DiskUse(Path dataDir) {
     }
 
     private double diskBytes() {
-        long bytes = dataDir.toFile().getTotalSpace();
+        long bytes = fullest().getTotalSpace();
         return bytes == 0 ? Double.NaN : bytes;
     }
 

@@ -53,6 +53,11 @@ public final class KeyspaceMeters implements AutoCloseable {
                         "Committed entries that the replica lacks, if it has been behind for more than 5 s",
                         node::entriesBehind),
                 gauge("db", "Size of the replica's store", store::sizeInBytes).baseUnit(BaseUnits.BYTES),
+                gauge(
+                                "migration.needed",
+                                "Space for which the store's migration waits; otherwise 0",
+                                store.migration()::neededBytes)
+                        .baseUnit(BaseUnits.BYTES),
                 gauge("quota", "Size of the store at which puts are refused; 0 for none", quota::bytes)
                         .baseUnit(BaseUnits.BYTES)));
         for (var kind : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {

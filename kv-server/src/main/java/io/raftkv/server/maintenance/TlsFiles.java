@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 /**
  * The files that secure one port of this server. Each method reads them again, because they may have been renewed.
  *
- * @param port {@code client} or {@code peer}
+ * @param port {@code client}, {@code peer}, or {@code peer-client} for the connections to other members
  */
 record TlsFiles(
         String port, PemFile file, PemFile privateKey, Optional<PemFile> caCertificates, Optional<PemFile> revoked) {
 
     private static final String CLIENT = "client";
     private static final String PEER = "peer";
+    private static final String PEER_CLIENT = "peer-client";
 
     /** The TLS files of each port that is configured with such files. */
     static List<TlsFiles> of(ServerConfig config) {
@@ -52,12 +53,17 @@ record TlsFiles(
             }
         }
         if (config.peerSecurity() instanceof PeerSecurity.Tls tls) {
+            var trusted = Optional.of(new PemFile("--peer-trusted-ca-file", tls.trustedCa()));
             all.add(new TlsFiles(
                     PEER,
                     pem(TlsFlags.PEER_CERT_FILE, tls.certificate()),
                     pem(TlsFlags.PEER_KEY_FILE, tls.privateKey()),
-                    Optional.of(new PemFile("--peer-trusted-ca-file", tls.trustedCa())),
-                    Optional.empty()));
+                    trusted,
+                    config.peerTls().revoked()));
+            config.peerTls()
+                    .clientFiles()
+                    .ifPresent(files -> all.add(new TlsFiles(
+                            PEER_CLIENT, files.certificate(), files.privateKey(), trusted, Optional.empty())));
         }
         return all;
     }
@@ -108,7 +114,7 @@ record TlsFiles(
             var trusted = caCertificates.map(PemFile::certificates).orElse(List.of());
             revoked.ifPresent(PemFile::revocationLists);
             // Clients may have a different CA than the server, but members usually share theirs.
-            return port.equals(PEER) && !isSignedByOneOf(trusted, identity)
+            return !port.equals(CLIENT) && !isSignedByOneOf(trusted, identity)
                     ? file.path() + " (" + file.setting() + ") is not signed by an authority of --peer-trusted-ca-file"
                     : "";
         } catch (IllegalArgumentException unusable) {

@@ -176,7 +176,8 @@ public final class Admission {
      */
     private void requireTrust() {
         boolean knowsPeers = config.peerSecurity() instanceof PeerSecurity.Tls tls
-                && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED;
+                && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED
+                && !config.peerTls().allowsPlaintext();
         if (requiresUsers.getAsBoolean() && !knowsPeers && !config.cluster().isAutomatic()) {
             throw new RefusedException(
                     "this cluster requires users, so only root can change its members (kvctl member),"

@@ -83,17 +83,33 @@ public final class Bootstrap {
         while (true) {
             DataParts.requireComplete(config.dataDir());
             var written = file.read();
-            var identity = written == null ? firstIdentity() : laterIdentity(written);
+            var identity = written == null ? firstIdentity() : laterIdentity(withOwnName(written));
             if (identity != null) {
                 return identity;
             }
         }
     }
 
+    /** A restored directory that has never run takes the server's name, unless that is the name of another restored member. */
+    private MemberFile.Content withOwnName(MemberFile.Content written) {
+        var identity = written.identity();
+        if (!written.isRestored() || identity.initialMemberNames().containsValue(config.name())) {
+            return written;
+        }
+        LOG.info(
+                "the restored member takes the name of this server restoredAs={} name={}",
+                identity.name(),
+                config.name());
+        return new MemberFile.Content(identity.named(config.name()), written.progress());
+    }
+
     /** Returns null if the data directory has changed meanwhile. */
     private @Nullable ClusterIdentity laterIdentity(MemberFile.Content written) {
         var identity = written.identity();
         requireSameMember(identity);
+        DataParts.lostWrites(config.dataDir()).ifPresent(reason -> {
+            throw new StartRefusedException(reason);
+        });
         boolean rejoins = config.cluster().start() instanceof ClusterStart.RebuildingIfLost(var otherwise, var delay)
                 && otherwise instanceof ClusterStart.Searching;
         boolean removed = wasRemoved(identity);

@@ -98,6 +98,15 @@ public record ClusterIdentity(
                 ClusterMember.Role.VOTER);
     }
 
+    /** The same member with another name. */
+    ClusterIdentity named(String newName) {
+        var renamed = members.stream()
+                .map(member -> member.id() == memberId
+                        ? new ClusterMember(memberId, newName, member.peerUrls(), member.clientUrls(), member.role())
+                        : member);
+        return new ClusterIdentity(clusterId, memberId, newName, origin, token, renamed.toList());
+    }
+
     /**
      * The first configuration in this server's log. It is empty for a joining member, which learns the members from the log.
      */

@@ -1,7 +1,9 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,7 +15,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks, moves and deletes the parts of a data directory. An operator may have put any directory in it on another disk, with a
@@ -47,6 +51,21 @@ public final class DataParts {
         }
     }
 
+    /** The message of the first log that has {@link MarkerFile#LOST_WRITES}, in any keyspace. */
+    public static Optional<String> lostWrites(Path dataDir) {
+        try {
+            return Stream.concat(
+                            Stream.of(dataDir.resolve("raft")),
+                            entries(dataDir.resolve("keyspaces/raft/replicas")).stream())
+                    .filter(log -> Files.exists(log.resolve(MarkerFile.LOST_WRITES.name())))
+                    .findFirst()
+                    .map(log -> MarkerFile.LOST_WRITES.refusal(log.toString()).getMessage()
+                            + ". See 'A rolled-back disk' in kv-server/docs/split-brain.md");
+        } catch (IOException e) {
+            throw new StorageException("data directory " + dataDir + " cannot be read: " + FileTrouble.reason(e), e);
+        }
+    }
+
     /** Whether a data directory has nothing that a restore could harm. */
     public static boolean isEmpty(Path dataDir) throws IOException {
         for (Path entry : entries(dataDir)) {
@@ -57,7 +76,7 @@ public final class DataParts {
         return true;
     }
 
-    private static boolean hasNoFile(Path top) throws IOException {
+    static boolean hasNoFile(Path top) throws IOException {
         for (Path entry : entries(top)) {
             if (!hasNoFile(entry)) {
                 return false;
@@ -95,13 +114,25 @@ public final class DataParts {
             }
             NioDisk.open(from).forceDirectory("");
         } else {
-            Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-            try (var copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
-                copy.force(true);
-            }
-            NioDisk.open(to.resolveSibling(".")).forceDirectory("");
+            copy(from, to);
         }
         delete(from);
+    }
+
+    /** Copies a file, or a directory with its content. Durable on return. */
+    static void copy(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            NioDisk.open(to);
+            for (Path entry : entries(from)) {
+                copy(entry, to.resolve(nameOf(entry)));
+            }
+            return;
+        }
+        Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
+        try (var copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
+            copy.force(true);
+        }
+        NioDisk.open(to.resolveSibling(".")).forceDirectory("");
     }
 
     /** Deletes a part, if it exists. */
@@ -137,7 +168,7 @@ public final class DataParts {
     }
 
     /** None for a file. The identity of a log comes last, because it shows that there still is data. */
-    private static List<Path> entries(Path directory) throws IOException {
+    static List<Path> entries(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -148,7 +179,7 @@ public final class DataParts {
         }
     }
 
-    private static String nameOf(Path file) {
+    static String nameOf(Path file) {
         return String.valueOf(file.getFileName());
     }
 }

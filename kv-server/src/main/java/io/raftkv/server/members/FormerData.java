@@ -106,7 +106,7 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
         return dataDir.resolve(kind.word() + "-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
     }
 
-    private static void requireUnused(ServerConfig config) {
+    static void requireUnused(ServerConfig config) {
         if (!Files.isDirectory(Bootstrap.raftDirectory(config))) {
             return;
         }
@@ -135,6 +135,11 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
             if (Files.exists(member)) {
                 // A copy, because until the file is replaced it must say that this server has lost its data.
                 Files.copy(member, aside.resolve("member"));
+            }
+            for (var log : List.of(WalDirectory.FIRST, WalDirectory.KEYSPACES)) {
+                if (Files.notExists(dataDir.resolve(log))) {
+                    Files.deleteIfExists(dataDir.resolve(log)); // a link to a disk that is lost
+                }
             }
             for (var name : DATA) {
                 DataParts.move(dataDir.resolve(name), aside);

@@ -9,6 +9,8 @@ import io.raftkv.raft.transport.PeerConnection;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.raft.transport.PeerState;
 import io.raftkv.raft.transport.PeerSurvey;
+import io.raftkv.raft.transport.PeerTlsPolicy;
+import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.CandidateAnswer;
@@ -23,6 +25,7 @@ import io.raftkv.server.proto.PeerHashAnswer;
 import io.raftkv.server.proto.PeerHashRequest;
 import io.raftkv.server.proto.ReplicasAnswer;
 import io.raftkv.server.proto.ReplicasRequest;
+import io.raftkv.server.store.ProcessLimits;
 import java.net.InetSocketAddress;
 import java.security.Security;
 import java.time.Duration;
@@ -87,12 +90,25 @@ public final class PeerClient {
      * @throws StartRefusedException if a file of {@code security} cannot be used
      */
     public PeerClient(PeerSecurity security) {
+        this(security, PeerTlsPolicy.DEFAULT);
+    }
+
+    /** The same with all settings of a server. */
+    public PeerClient(ServerConfig config) {
+        this(config.peerSecurity(), config.peerTls());
+    }
+
+    private PeerClient(PeerSecurity security, PeerTlsPolicy policy) {
         this.surveyTimeout = security instanceof PeerSecurity.Plaintext ? SURVEY_TIMEOUT : SECURED_SURVEY_TIMEOUT;
         try {
-            this.channels = new PeerChannels(security);
+            this.channels = new PeerChannels(security, policy, ProcessLimits.peerConnections());
         } catch (IllegalArgumentException unusable) {
+            String reason = String.valueOf(unusable.getMessage());
             throw new StartRefusedException(
-                    "--peer-cert-file, --peer-key-file or --peer-trusted-ca-file: " + unusable.getMessage(), unusable);
+                    reason.startsWith("--")
+                            ? reason
+                            : "--peer-cert-file, --peer-key-file or --peer-trusted-ca-file: " + reason,
+                    unusable);
         }
     }
 

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this member's peer URLs in the cluster's configuration up to date. A member that has moved registers its new
- * URLs, if the others reach it there and the former ones no longer lead to it. Otherwise the operator is warned that the
+ * URLs, if the others reach it there and the former ones no longer lead to it. So does one that has switched to TLS.
+ * Otherwise the operator is warned that the
  * flag is ignored, or that no member connects to this new one. Checks until the server has a leader and a committed
  * configuration that contains it.
  *
@@ -37,7 +38,9 @@ public record PeerUrlWatch(
     /** Checks once, and returns whether to check again. May wait for other members. */
     public boolean look() {
         var status = node.status();
-        if (hasMoved(status, advertised, reachedAt.get().values()) && !isStillReachedAt(registered(status))) {
+        if (hasChangedScheme(status)
+                || hasDefaultUrlAlone(status)
+                || (hasMoved(status, advertised, reachedAt.get().values()) && !isStillReachedAt(registered(status)))) {
             register(status);
             return true; // to check whether that has worked
         }
@@ -46,6 +49,25 @@ public record PeerUrlWatch(
             LOG.warn("{}", warning);
         }
         return !isSettled(status);
+    }
+
+    private boolean hasChangedScheme(RaftStatus status) {
+        return differs(status)
+                && registered(status).stream()
+                        .map(Url::authority)
+                        .toList()
+                        .equals(advertised.stream().map(Url::authority).toList());
+    }
+
+    /** As after a restore without flags. No other member could ever join at that URL. */
+    private boolean hasDefaultUrlAlone(RaftStatus status) {
+        return differs(status)
+                && status.configuration().members().size() == 1
+                && print(registered(status)).equals(PeerUrls.DEFAULT);
+    }
+
+    private boolean differs(RaftStatus status) {
+        return isSettled(status) && !registered(status).equals(advertised);
     }
 
     private void register(RaftStatus status) {

@@ -10,6 +10,9 @@ import java.util.Set;
 /** The peer URLs of a member, and their text form in the Raft configuration. */
 public final class PeerUrls {
 
+    /** The peer URL of a member that was given none. */
+    public static final String DEFAULT = "http://localhost:2380";
+
     private static final String SEPARATOR = ",";
 
     private PeerUrls() {}

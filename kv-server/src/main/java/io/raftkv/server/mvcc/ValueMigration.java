@@ -48,7 +48,7 @@ public final class ValueMigration {
     private volatile LongSupplier quotaBytes = () -> 0;
 
     private boolean hasBegun;
-    private boolean isWaiting;
+    private volatile long neededBytes;
     private long movedBytes;
     private long unmergedBytes;
     private byte @Nullable [] mergeUpTo;
@@ -66,6 +66,11 @@ public final class ValueMigration {
         quotaBytes = quota;
     }
 
+    /** The free space for which the migration waits; 0 if it does not wait. Thread-safe. */
+    public long neededBytes() {
+        return neededBytes;
+    }
+
     /** Records that a store has nothing to move. */
     public static void recordFinished(StoreTransaction transaction) {
         transaction.put(Space.META, POSITION_KEY, FINISHED);
@@ -81,6 +86,7 @@ public final class ValueMigration {
         try (var view = store.view()) {
             byte[] position = view.get(Space.META, POSITION_KEY);
             if (!isPending(view)) {
+                neededBytes = 0; // a snapshot may have replaced the store
                 return Outcome.NOTHING;
             }
             if (!hasBegun) {
@@ -102,13 +108,13 @@ public final class ValueMigration {
     private boolean hasSpace(long size, long needed) {
         long quota = quotaBytes.getAsLong();
         boolean fits = (quota == 0 || size + needed < quota) && store.hasSpaceFor(2 * needed);
-        if (!fits && !isWaiting) {
+        if (!fits && neededBytes == 0) {
             LOG.warn(
                     "the migration to separate values waits for space, and the store stays slower meanwhile; raise its quota"
                             + " or free disk space neededMiB={}",
                     (2 * needed) >> 20);
         }
-        isWaiting = !fits;
+        neededBytes = fits ? 0 : 2 * needed;
         return fits;
     }
 

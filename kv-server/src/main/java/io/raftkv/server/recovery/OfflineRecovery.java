@@ -9,11 +9,12 @@ import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.NewDirectory;
 import io.raftkv.server.backup.restore.Restore;
-import io.raftkv.server.backup.restore.StoreRestore;
+import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.DataParts;
 import io.raftkv.server.members.StoredIdentity;
+import io.raftkv.server.store.ProcessLimits;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +48,7 @@ public record OfflineRecovery(
 
     /** Only reports. Needs temporary space for a copy of the logs. */
     public void dryRun() throws BackupException {
-        check.accept(
-                recover(Path.of(System.getProperty("java.io.tmpdir")), null).source());
+        check.accept(recover(ProcessLimits.temporaryDirectory(), null).source());
     }
 
     /** Writes a backup into a directory that does not exist or is empty. */
@@ -136,7 +136,7 @@ public record OfflineRecovery(
                     open(directory, scratch, members);
                 }
                 var recovery = new RecoveryFromSurvivors(members, backup, report, progress);
-                var catalog = new BackupCatalog(recovery.all(), StoreRestore.floorAt(Instant.now()));
+                var catalog = new BackupCatalog(recovery.all(), RevisionFloor.at(Instant.now()));
                 if (backup != null) {
                     catalog.writeTo(backup);
                 }

@@ -184,7 +184,8 @@ public final class ReplicaServices {
                         replica.store(),
                         resources.resultBytes(),
                         new Watches.Settings(streams.progressInterval(), streams.fragmentBytes(), limits),
-                        headers::at));
+                        headers::at,
+                        replica.node()::read));
         watches.register(resources.registry());
         return watches;
     }

@@ -84,7 +84,7 @@ public interface OrderedStore extends AutoCloseable {
     default @Nullable FileChannel temporaryFile(long bytes) {
         try {
             return FileChannel.open(
-                    Files.createTempFile("raft-kv", null),
+                    Files.createTempFile(ProcessLimits.temporaryDirectory(), "raft-kv", null),
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.DELETE_ON_CLOSE);

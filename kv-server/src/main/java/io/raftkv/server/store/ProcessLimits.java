@@ -3,6 +3,8 @@ package io.raftkv.server.store;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * The memory and the file descriptors of this process, and who may use how many descriptors. A server stops if its log or its
@@ -37,9 +39,22 @@ public final class ProcessLimits {
         return Math.clamp(DESCRIPTORS / 16, 8, 10_000);
     }
 
+    /** How many connections the peer URLs may have. Each other member needs about five. */
+    public static int peerConnections() {
+        return Math.clamp(DESCRIPTORS / 16, 32, 4_096);
+    }
+
     /** How many connections the client URLs may have. */
     public static int clientConnections() {
         return Math.clamp(
-                DESCRIPTORS - OTHER_DESCRIPTORS - 2L * databaseFiles() - metricsConnections(), 16, Integer.MAX_VALUE);
+                DESCRIPTORS - OTHER_DESCRIPTORS - 2L * databaseFiles() - metricsConnections() - peerConnections(),
+                16,
+                Integer.MAX_VALUE);
+    }
+
+    /** Java's temporary directory, or the working directory if that cannot be written, as in a container with a read-only root. */
+    public static Path temporaryDirectory() {
+        var usual = Path.of(System.getProperty("java.io.tmpdir"));
+        return Files.exists(usual) && !Files.isWritable(usual) ? Path.of("").toAbsolutePath() : usual;
     }
 }

@@ -12,8 +12,10 @@ import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,7 @@ public final class Watches implements AutoCloseable {
     private final Duration progressInterval;
     private final OpenWatches open;
     private final Deliveries deliveries;
+    private final FutureWatches future;
     private final Loop loop;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final MvccStore store;
@@ -57,17 +60,20 @@ public final class Watches implements AutoCloseable {
      *
      * @param maxEventBytes a watch is cancelled if the events of one revision are larger
      * @param headers creates a response header for a revision
+     * @param linearizableRead completes when the store has everything that was committed before the call
      */
     public Watches(
             Scheduler scheduler,
             MvccStore store,
             long maxEventBytes,
             Settings settings,
-            LongFunction<ResponseHeader> headers) {
+            LongFunction<ResponseHeader> headers,
+            Supplier<CompletableFuture<?>> linearizableRead) {
         this.store = store;
         this.progressInterval = settings.progressInterval();
         this.open = new OpenWatches(store, settings.limits(), scheduler::nanoTime, headers, this::removed);
         this.deliveries = new Deliveries(store, open, maxEventBytes, settings.maxFragmentBytes(), headers);
+        this.future = new FutureWatches(store, open, linearizableRead, this::execute);
         this.progressAt = scheduler.nanoTime() + progressInterval.toNanos();
         this.loop = scheduler.newLoop("watches", this::run);
         store.onChange(this::wakeForNews);
@@ -137,7 +143,7 @@ public final class Watches implements AutoCloseable {
                 progressAt = now + progressInterval.toNanos();
                 deliveries.reportProgress();
             }
-            return hasMore ? now : progressAt;
+            return Math.min(future.check(now), hasMore ? now : progressAt);
         } catch (RuntimeException | Error e) { // the store does not depend on watches, so this member can go on
             LOG.error(
                     "watches failed; ending all watches of this member, clients can create them again cause={}",
@@ -159,6 +165,7 @@ public final class Watches implements AutoCloseable {
             case CREATE_REQUEST -> {
                 var watch = open.create(request.getCreateRequest(), stream);
                 if (watch != null) {
+                    future.add(watch);
                     deliveries.place(watch);
                 }
             }
@@ -192,5 +199,6 @@ public final class Watches implements AutoCloseable {
 
     private void removed(OpenWatch watch) {
         deliveries.remove(watch);
+        future.remove(watch);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -144,7 +145,9 @@ class ServerCommandTest {
                         AuthSettings.DEFAULTS,
                         Path.of("steps.trace"),
                         RequestLogs.DEFAULTS,
-                        KeyspaceSettings.DEFAULTS));
+                        KeyspaceSettings.DEFAULTS,
+                        PeerTlsPolicy.DEFAULT,
+                        null));
     }
 
     @Test
@@ -160,7 +163,7 @@ class ServerCommandTest {
     }
 
     @Test
-    void withCertificatesThePeerUrlsAreHttps() {
+    void peerPortWithCertificatesAcceptsPlainTextOnlyIfAllItsUrlsAreHttp() {
         var tls = new String[] {"--peer-cert-file=c", "--peer-key-file=k", "--peer-trusted-ca-file=a"};
 
         assertThat(parse(Map.of("RAFTKV_LISTEN_PEER_URLS", "https://localhost:2380"), tls)
@@ -177,9 +180,9 @@ class ServerCommandTest {
                         .peerSecurity())
                 .isEqualTo(new PeerSecurity.Tls(
                         Path.of("c"), Path.of("k"), Path.of("a"), PeerSecurity.ClientAuth.REQUIRED));
-        assertThatThrownBy(() -> parse(Map.of(), tls))
-                .hasMessage("--listen-peer-urls http://localhost:2380: --peer-cert-file secures the connections"
-                        + " between members, so this must be https://, on all members");
+        assertThat(parse(Map.of(), tls).peerTls().allowsPlaintext()).isTrue();
+        assertThatThrownBy(() -> parse(Map.of("RAFTKV_INITIAL_ADVERTISE_PEER_URLS", "https://localhost:2380"), tls))
+                .hasMessageContaining("mix http:// and https://");
     }
 
     @Test
@@ -459,9 +462,9 @@ class ServerCommandTest {
 
     @Test
     void anUnsupportedFlagIsRefusedWhereverItComesFrom() throws Exception {
-        var reason = "--peer-crl-file 'x' is not supported: revoked certificates of members are still accepted";
-        assertThatThrownBy(() -> parse(Map.of("RAFTKV_PEER_CRL_FILE", "x"))).hasMessage(reason);
-        var file = write("peer-crl-file: x\n");
+        var reason = "--discovery-srv 'x' is not supported: list the members in --initial-cluster";
+        assertThatThrownBy(() -> parse(Map.of("RAFTKV_DISCOVERY_SRV", "x"))).hasMessage(reason);
+        var file = write("discovery-srv: x\n");
         assertThatThrownBy(() -> parse(Map.of(), "--config-file", file.toString()))
                 .hasMessage(reason);
     }

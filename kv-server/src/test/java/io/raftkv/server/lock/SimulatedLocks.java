@@ -43,7 +43,8 @@ public final class SimulatedLocks {
                         Duration.ofMinutes(10),
                         1 << 20,
                         new Watches.Limits(MAX_WATCHES, MAX_WATCHES, 1 << 20, WatchMemory.unlimited())),
-                revision -> ResponseHeader.newBuilder().setRevision(revision).build());
+                revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
+                CompletableFuture::new);
         var lessor = new Lessor(
                 member.environment(),
                 member.node()::status,

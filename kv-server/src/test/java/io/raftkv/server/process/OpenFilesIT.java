@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.common.FreePorts;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.server.config.Url;
+import io.raftkv.server.members.PeerClient;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -35,7 +38,12 @@ class OpenFilesIT {
             for (int i = 0; i < 1_200; i++) {
                 sockets.add(new Socket("127.0.0.1", member.clientPort()));
                 sockets.add(new Socket("127.0.0.1", metricsPort));
+                sockets.add(new Socket("127.0.0.1", member.peerPort()));
             }
+            var peers = new PeerClient(new PeerSecurity.Plaintext());
+            await("a member still gets through")
+                    .until(() -> !peers.survey(List.of(Url.parse("peer", member.peerUrl())))
+                            .isEmpty());
             for (int i = 0; i < 80; i++) { // enough for new files of the log and the store
                 client.put("a", "x".repeat(1_000_000));
             }

@@ -70,9 +70,10 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Starts a stopped member with the server of another build. */
-    void start(TestMember member, ServerBuild build) {
+    void start(TestMember member, ServerBuild build, String... ownFlags) {
         var flags = new ArrayList<>(member.flags(members));
         flags.addAll(moreFlags);
+        flags.addAll(List.of(ownFlags));
         running.put(member, processes.start(build, member.name(), flags));
     }
 

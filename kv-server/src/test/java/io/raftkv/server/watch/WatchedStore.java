@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** A store in memory and its watches. The loop of the watches runs only when the test calls it. */
@@ -43,6 +44,9 @@ final class WatchedStore {
     private final MemoryStore contents;
     private final MvccStore store;
     private final long memoryBytes;
+    /** Completed by a test when the store counts as current. */
+    final CompletableFuture<Void> linearizableRead = new CompletableFuture<>();
+
     private final Watches watches;
     private final ManualEnvironment environment = new ManualEnvironment();
     private long applied;
@@ -69,7 +73,8 @@ final class WatchedStore {
                         MAX_FRAGMENT_BYTES,
                         new Watches.Limits(
                                 MAX_WATCHES, MAX_WATCHES_PER_CONNECTION, memoryBytes / 4, WatchMemory.unlimited())),
-                revision -> ResponseHeader.newBuilder().setRevision(revision).build());
+                revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
+                () -> linearizableRead);
     }
 
     /** The same store after a restart. It has no clients, and only the history that it has stored. */

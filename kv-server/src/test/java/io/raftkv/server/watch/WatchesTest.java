@@ -426,6 +426,24 @@ class WatchesTest {
     }
 
     @Test
+    void watchFromAnAbandonedHistoryEndsOnceThisMemberIsKnownNotToLag() {
+        client.watch("a", request -> request.setStartRevision(FutureWatches.MAX_LEAD + 2));
+        client.watch("a", request -> request.setStartRevision(FutureWatches.MAX_LEAD + 3));
+        store.letPass(WatchedStore.PROGRESS_INTERVAL);
+        assertThat(client.received()).noneMatch(WatchResponse::getCanceled);
+
+        store.put("a", "1");
+        store.linearizableRead.complete(null);
+        store.letPass(WatchedStore.PROGRESS_INTERVAL);
+
+        assertThat(client.received())
+                .singleElement()
+                .returns(1L, WatchResponse::getWatchId)
+                .returns(true, WatchResponse::getCanceled)
+                .returns(2L, WatchResponse::getCompactRevision);
+    }
+
+    @Test
     void refusedWatchesAreLoggedWithTheFlagOncePerMinute() {
         try (var log = new LoggedLines(OpenWatches.class)) {
             for (int i = 0; i < WatchedStore.MAX_WATCHES_PER_CONNECTION + 2; i++) {

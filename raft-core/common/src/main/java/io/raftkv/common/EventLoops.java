@@ -105,9 +105,9 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
     }
 
     /** A listening socket with a handler that receives the accepted connections. */
-    public ServerChannel newServerChannel(ChannelHandler handler) {
+    public ServerChannel newServerChannel(ChannelHandler... handlers) {
         var channel = new ReflectiveChannelFactory<>(serverSocketType()).newChannel();
-        channel.pipeline().addLast(handler);
+        channel.pipeline().addLast(handlers);
         return channel;
     }
 

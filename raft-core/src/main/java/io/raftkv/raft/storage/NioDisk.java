@@ -30,17 +30,31 @@ public final class NioDisk implements Disk {
 
     private final Path root;
 
+    /** See {@link #limitedBy}; otherwise the root. */
+    private final Path limiting;
+
     private final FileAttribute<?>[] ofNewFiles;
 
     NioDisk(Path root, FileAttribute<?>... ofNewFiles) {
+        this(root, root, ofNewFiles);
+    }
+
+    private NioDisk(Path root, Path limiting, FileAttribute<?>[] ofNewFiles) {
         this.root = root;
+        this.limiting = limiting;
         this.ofNewFiles = ofNewFiles;
+    }
+
+    /** The same directory, whose free space counts only as far as another one has it, too, such as that of the state machine. */
+    public NioDisk limitedBy(Path other) {
+        return new NioDisk(root, other, ofNewFiles);
     }
 
     /** The same directory, in which only their owner can read new files, if the file system has POSIX permissions. */
     public NioDisk withPrivateFiles() {
         return isPosix(root)
                 ? new NioDisk(root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                        .limitedBy(limiting)
                 : this;
     }
 
@@ -163,7 +177,8 @@ public final class NioDisk implements Disk {
 
     @Override
     public long usableBytes() throws IOException {
-        return usableBytes(root);
+        long own = usableBytes(root);
+        return limiting.equals(root) ? own : Math.min(own, usableBytes(limiting));
     }
 
     /**

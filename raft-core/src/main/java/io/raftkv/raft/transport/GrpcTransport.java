@@ -5,7 +5,6 @@ import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.common.DependencyVersions;
 import io.raftkv.common.EventLoops;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.http2.Http2;
@@ -40,6 +39,7 @@ public final class GrpcTransport implements SharedTransport {
     private static final int ENVELOPE_BYTES = 256;
 
     private final GrpcTransportConfig config;
+    private final PeerChannels channels;
     private final EventLoops loops;
     private final TransportContext context;
     private final PeerTable peers;
@@ -66,9 +66,12 @@ public final class GrpcTransport implements SharedTransport {
 
     /** Uses another way to look up the addresses of peers. */
     GrpcTransport(GrpcTransportConfig config, MeterRegistry registry, HostLookup hosts) {
-        DependencyVersions.check();
+        this(config, registry, hosts, new PeerChannels(config.security()));
+    }
+
+    GrpcTransport(GrpcTransportConfig config, MeterRegistry registry, HostLookup hosts, PeerChannels channels) {
         this.config = config;
-        var tls = TlsContexts.of(config.security());
+        this.channels = channels;
         var http2 = Http2.chosen();
         loops = EventLoops.forPeers("raft-transport-" + hex(config.self()));
         context = new TransportContext(
@@ -76,7 +79,7 @@ public final class GrpcTransport implements SharedTransport {
                 registry,
                 loops,
                 http2,
-                tls,
+                channels.tls(),
                 hosts,
                 new LogLimiter(System::nanoTime),
                 new AtomicReference<>(Introductions.NONE),
@@ -231,14 +234,8 @@ public final class GrpcTransport implements SharedTransport {
         var services = new ArrayList<ServerServiceDefinition>();
         services.add(PeerSurvey.service(incoming, caller -> PeerState.of(config, context.currentIntroductions())));
         config.services().forEach(service -> services.add(service.bindService()));
-        var server = PeerChannels.newServer(
-                context.http2(),
-                address,
-                loops,
-                context.connectionSettings(),
-                context.tls(),
-                services,
-                incoming::refusedTls);
+        var server = channels.newServer(
+                context.http2(), address, loops, context.connectionSettings(), services, incoming::refusedTls);
         try {
             server.start();
         } catch (IOException e) {

@@ -5,10 +5,12 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
 import io.raftkv.raft.http2.ClientChannel;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to connect to a peer and, if the peer accepts it, the stream that carries messages to the peer. It is one
@@ -25,6 +27,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     private static final int WELCOME_TIMEOUT_MILLIS = 2_000;
 
     private final PeerLink owner;
+    private final @Nullable SslContext security;
     private final ClientChannel channel;
     private final ClientCall<RaftProto.Envelope, RaftProto.Welcome> call;
     private boolean welcomed;
@@ -43,15 +46,17 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
                 .channel(context.loops().socketType())
                 .remoteAddress(address);
         var tls = context.tls();
+        security = tls == null ? null : tls.clientFor(server);
         channel = context.http2()
-                .newChannel(
-                        socket,
-                        context.connectionSettings(),
-                        tls == null ? null : tls.client(),
-                        server,
-                        CONNECT_TIMEOUT_MILLIS);
+                .newChannel(socket, context.connectionSettings(), security, server, CONNECT_TIMEOUT_MILLIS);
         call = channel.newCall(SendMethod.SENDER);
         var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Null for plain text. */
+    @Nullable
+    SslContext security() {
+        return security;
     }
 
     /** Connects and sends the Hello. */

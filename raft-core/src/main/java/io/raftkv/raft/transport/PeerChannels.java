@@ -6,10 +6,17 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.raftkv.common.DependencyVersions;
 import io.raftkv.common.EventLoops;
@@ -29,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +50,11 @@ public final class PeerChannels {
 
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
+    /** The first byte of a TLS connection (RFC 8446, 5.1). */
+    private static final byte TLS_HANDSHAKE = 22;
+
     private final @Nullable TlsContexts tls;
+    private final PeerConnectionLimit limit;
 
     /**
      * Prepares connections. With TLS, later connections to the same server are cheaper than the first one.
@@ -51,8 +63,28 @@ public final class PeerChannels {
      * @throws IllegalArgumentException if a file of {@code security} cannot be used, with the field and the file
      */
     public PeerChannels(PeerSecurity security) {
+        this(security, PeerTlsPolicy.DEFAULT, Integer.MAX_VALUE);
+    }
+
+    /** The same with further settings. The ports that this object opens keep {@code maxIncoming} connections together. */
+    public PeerChannels(PeerSecurity security, PeerTlsPolicy policy, int maxIncoming) {
         DependencyVersions.check();
-        this.tls = TlsContexts.of(security);
+        if (policy.allowsPlaintext() && Http2.chosen() != Http2.LEAN) {
+            throw new IllegalArgumentException("a port cannot accept both TLS and plain text with -D" + Http2.PROPERTY
+                    + "=grpc-netty; remove that option");
+        }
+        this.tls = TlsContexts.of(security, policy);
+        this.limit = new PeerConnectionLimit(maxIncoming);
+    }
+
+    /** A transport with the settings of this object in place of {@link GrpcTransportConfig#security}. */
+    public GrpcTransport newTransport(GrpcTransportConfig config, MeterRegistry registry) {
+        return new GrpcTransport(config, registry, HostLookup.SYSTEM, this);
+    }
+
+    @Nullable
+    TlsContexts tls() {
+        return tls;
     }
 
     /**
@@ -71,7 +103,7 @@ public final class PeerChannels {
      * @param address where the server listens for peers; a host name is looked up for each connection
      */
     public ManagedChannel open(InetSocketAddress address) {
-        return to(address).build();
+        return channel(address, NettyChannelBuilder::build);
     }
 
     /**
@@ -82,26 +114,40 @@ public final class PeerChannels {
      * @param windowBytes how much each call may receive before it is read
      */
     public ManagedChannel openLasting(InetSocketAddress address, int windowBytes) {
-        return to(address)
-                .keepAliveTime(TransportContext.PING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(TransportContext.PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveWithoutCalls(true)
-                .flowControlWindow(windowBytes)
-                .directExecutor()
-                .build();
+        return channel(
+                address,
+                builder -> builder.keepAliveTime(TransportContext.PING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
+                        .keepAliveTimeout(TransportContext.PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                        .keepAliveWithoutCalls(true)
+                        .flowControlWindow(windowBytes)
+                        .directExecutor()
+                        .build());
+    }
+
+    private ManagedChannel channel(InetSocketAddress address, Function<NettyChannelBuilder, ManagedChannel> build) {
+        var contexts = tls;
+        if (contexts == null) {
+            return build.apply(to(address, null));
+        }
+        var secured = build.apply(to(address, contexts.client()));
+        // The transport's links find out what the peer speaks.
+        return contexts.allowsPlaintext()
+                ? new SwitchingChannel(
+                        build.apply(to(address, null)),
+                        secured,
+                        () -> contexts.clientFor(Addresses.print(address)) != null)
+                : secured;
     }
 
     @SuppressWarnings("deprecation") // the replacement would register the resolver for the whole program
-    private NettyChannelBuilder to(InetSocketAddress address) {
+    private static NettyChannelBuilder to(InetSocketAddress address, @Nullable SslContext client) {
         var resolver = HostResolver.of(
                 Addresses.print(address),
                 channel -> HostLookup.SYSTEM.find(address),
                 cause -> Status.UNAVAILABLE
                         .withDescription(Addresses.reason(cause))
                         .withCause(cause));
-        return Http2.secured(
-                NettyChannelBuilder.forTarget(HostResolver.TARGET).nameResolverFactory(resolver),
-                tls == null ? null : tls.client());
+        return Http2.secured(NettyChannelBuilder.forTarget(HostResolver.TARGET).nameResolverFactory(resolver), client);
     }
 
     /**
@@ -144,7 +190,7 @@ public final class PeerChannels {
     Server listen(InetSocketAddress address, List<ServerServiceDefinition> services, EventLoops threads) {
         var http2 = Http2.chosen();
         var settings = TransportContext.connectionSettings(MAX_MESSAGE_BYTES);
-        var server = newServer(http2, address, threads, settings, tls, services, (remote, reason) -> {});
+        var server = newServer(http2, address, threads, settings, services, (remote, reason) -> {});
         try {
             return server.start();
         } catch (IOException e) {
@@ -179,36 +225,58 @@ public final class PeerChannels {
      *
      * @param onTlsFailure see {@link TlsFailureReporter}
      */
-    static Server newServer(
+    Server newServer(
             Http2 http2,
             InetSocketAddress address,
             EventLoops threads,
             ConnectionSettings settings,
-            @Nullable TlsContexts tls,
             List<ServerServiceDefinition> services,
             BiConsumer<SocketAddress, String> onTlsFailure) {
         return http2.newServer(
                 new ServerBootstrap()
                         .group(threads.workers())
-                        .channel(threads.serverSocketType())
+                        .channelFactory((ChannelFactory<ServerChannel>) () -> threads.newServerChannel(limit))
                         .localAddress(address),
                 settings,
                 services,
                 null,
                 new InboundBytes(new CallReset(StreamEnd.factory())),
-                (channel, handler) -> {
-                    if (tls != null) {
-                        channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
-                        new TlsFailureReporter(onTlsFailure).watch(channel);
-                    }
-                    channel.pipeline().addLast(handler);
-                },
+                (channel, handler) -> accept(channel, handler, new TlsFailureReporter(onTlsFailure)),
                 builder -> {
                     if (tls != null) {
                         builder.sslContext(tls.server())
-                                .channelFactory(() -> threads.newServerChannel(new TlsFailureReporter(onTlsFailure)));
+                                .channelFactory(
+                                        () -> threads.newServerChannel(limit, new TlsFailureReporter(onTlsFailure)));
                     }
                 });
+    }
+
+    private void accept(Channel channel, ChannelHandler http2, TlsFailureReporter failures) {
+        if (tls == null || !tls.allowsPlaintext()) {
+            addHandlers(channel, tls, http2, failures);
+            return;
+        }
+        channel.pipeline().addLast(new ByteToMessageDecoder() {
+            @Override
+            protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+                addHandlers(channel, in.getByte(in.readerIndex()) == TLS_HANDSHAKE ? tls : null, http2, failures);
+                context.pipeline().remove(this);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
+                var unused = context.close();
+            }
+        });
+    }
+
+    private static void addHandlers(
+            Channel channel, @Nullable TlsContexts tls, ChannelHandler http2, TlsFailureReporter failures) {
+        if (tls != null) {
+            channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
+            failures.watch(channel);
+        }
+        channel.pipeline().addLast(http2);
     }
 
     /**

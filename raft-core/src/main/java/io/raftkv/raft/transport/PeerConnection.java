@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
 import io.raftkv.common.EventLoops;
 import io.raftkv.common.Internal;
 import io.raftkv.raft.http2.ClientChannel;
@@ -62,11 +63,30 @@ public final class PeerConnection implements AutoCloseable {
         if (channel != null && channel.isConnected()) {
             return call(channel, method, question, deadline);
         }
+        if (tls == null) {
+            return connectAndCall(null, method, question, deadline);
+        }
+        String peer = Addresses.print(server);
+        var security = tls.clientFor(peer);
+        try {
+            return connectAndCall(security, method, question, deadline);
+        } catch (StatusException failed) {
+            // A server that speaks the other protocol closes the connection.
+            if (isConnected() || deadline.remainingNanos() <= 0 || !tls.fallBack(peer, security, failed.getStatus())) {
+                throw failed;
+            }
+            return connectAndCall(tls.clientFor(peer), method, question, deadline);
+        }
+    }
+
+    private <Q, A> A connectAndCall(
+            @Nullable SslContext security, MethodDescriptor<Q, A> method, Q question, Deadline deadline)
+            throws StatusException {
         var untried = new ArrayDeque<>(deadline.await(hosts.find(server), "no address for the host"));
         while (true) {
             disconnect();
             long connectNanos = deadline.remainingNanos() / untried.size();
-            var attempt = channelTo(untried.remove(), connectNanos);
+            var attempt = channelTo(untried.remove(), security, connectNanos);
             channel = attempt;
             try {
                 return call(attempt, method, question, deadline);
@@ -80,7 +100,8 @@ public final class PeerConnection implements AutoCloseable {
         }
     }
 
-    private ClientChannel channelTo(InetSocketAddress address, long connectNanos) throws StatusException {
+    private ClientChannel channelTo(InetSocketAddress address, @Nullable SslContext security, long connectNanos)
+            throws StatusException {
         if (threads == null) {
             try {
                 threads = EventLoops.single("raft-peer-client");
@@ -103,7 +124,7 @@ public final class PeerConnection implements AutoCloseable {
                                 .channel(threads.socketType())
                                 .remoteAddress(address),
                         settings,
-                        tls == null ? null : tls.client(),
+                        security,
                         Addresses.print(server),
                         Math.clamp(TimeUnit.NANOSECONDS.toMillis(connectNanos), 1, Integer.MAX_VALUE));
     }

@@ -305,6 +305,10 @@ final class PeerLink {
     void onEnd(OutgoingStream ended, Status reason) {
         if (state instanceof Opening opening && ended == opening.attempt()) {
             state = new Idle();
+            var tls = context.tls();
+            if (tls != null) {
+                tls.fallBack(attemptAddress, ended.security(), reason);
+            }
             failed(reason);
         } else if (ended == stream) {
             lost(reason);

@@ -1,79 +1,138 @@
 package io.raftkv.raft.transport;
 
+import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.raftkv.raft.tls.AcceptedCertificates;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.PemFile;
 import io.raftkv.raft.tls.Renewed;
 import io.raftkv.raft.tls.RenewedSslContext;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The TLS contexts for new connections. Uses Java's own TLS, which needs no native library.
- *
- * @param client for outgoing connections
- * @param server for incoming connections
- */
-record TlsContexts(SslContext client, SslContext server) {
+/** The TLS contexts for new connections. Uses Java's own TLS, which needs no native library. Thread-safe. */
+final class TlsContexts {
+    private final SslContext client;
+    private final SslContext server;
+    private final boolean allowsPlaintext;
+
+    /** If plain text is allowed: {@code host:port} of the peers that get TLS, because plain text has failed. */
+    private final Set<String> needTls = ConcurrentHashMap.newKeySet();
+
+    private TlsContexts(SslContext client, SslContext server, PeerTlsPolicy policy) {
+        this.client = client;
+        this.server = server;
+        this.allowsPlaintext = policy.allowsPlaintext();
+    }
 
     /**
      * Reads the files; null if TLS is not used.
      *
      * @throws IllegalArgumentException if a file cannot be used, with the field and the file
      */
-    static @Nullable TlsContexts of(PeerSecurity security) {
+    static @Nullable TlsContexts of(PeerSecurity security, PeerTlsPolicy policy) {
         return switch (security) {
             case PeerSecurity.Plaintext ignored -> null;
-            case PeerSecurity.Tls tls -> renewed(tls);
-            case PeerSecurity.Encrypted encrypted -> anonymous(encrypted.options());
+            case PeerSecurity.Tls tls -> authenticated(tls, policy);
+            case PeerSecurity.Encrypted encrypted -> anonymous(encrypted.options(), policy);
         };
     }
 
-    private static TlsContexts renewed(PeerSecurity.Tls tls) {
-        var current = new Renewed<>(
-                new PemFile("certificate", tls.certificate()),
-                new PemFile("privateKey", tls.privateKey()),
-                List.of(tls.trustedCa()),
-                identity -> authenticated(identity, tls));
+    /** For incoming connections. */
+    SslContext server() {
+        return server;
+    }
+
+    /** For outgoing connections. */
+    SslContext client() {
+        return client;
+    }
+
+    /** See {@link PeerTlsPolicy#allowsPlaintext}. */
+    boolean allowsPlaintext() {
+        return allowsPlaintext;
+    }
+
+    /** For the next connection to a peer's {@code host:port}; null for plain text. */
+    @Nullable
+    SslContext clientFor(String peer) {
+        return allowsPlaintext && !needTls.contains(peer) ? null : client;
+    }
+
+    /**
+     * Lets the next connection to a peer try the other protocol, if both are allowed and the peer has accepted the socket.
+     *
+     * @param used what {@link #clientFor} returned for the attempt that has failed
+     * @return whether the next connection differs
+     */
+    boolean fallBack(String peer, @Nullable SslContext used, Status failure) {
+        if (!allowsPlaintext || failure.getCause() instanceof ConnectException) {
+            return false;
+        }
+        if (used == null) {
+            needTls.add(peer);
+        } else {
+            needTls.remove(peer);
+        }
+        return true;
+    }
+
+    private static TlsContexts authenticated(PeerSecurity.Tls tls, PeerTlsPolicy policy) {
+        var certificate = new PemFile("certificate", tls.certificate());
+        var privateKey = new PemFile("privateKey", tls.privateKey());
+        var trustedCa = new PemFile("trustedCa", tls.trustedCa());
+        var others = Stream.concat(Stream.of(trustedCa), policy.revoked().stream())
+                .map(PemFile::path)
+                .toList();
+        var clientAuth = tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED ? ClientAuth.REQUIRE : ClientAuth.NONE;
+        UnaryOperator<SslContextBuilder> trust = context -> policy.restrictsPeers()
+                ? context.trustManager(
+                        new AcceptedCertificates(trustedCa, policy.revoked(), policy.hostnames(), policy.commonNames()))
+                : context.trustManager(trustedCa.certificates());
+        Function<Identity, Pair> contexts = identity -> pair(identity, tls.options(), trust, clientAuth);
+        var incoming = new Renewed<>(certificate, privateKey, others, contexts);
+        var outgoing = policy.clientFiles()
+                .map(files -> new Renewed<>(files.certificate(), files.privateKey(), others, contexts))
+                .orElse(incoming);
         return new TlsContexts(
-                new RenewedSslContext(() -> current.get().client()),
-                new RenewedSslContext(() -> current.get().server()));
-    }
-
-    private static TlsContexts authenticated(Identity identity, PeerSecurity.Tls tls) {
-        var trusted = new PemFile("trustedCa", tls.trustedCa()).certificates();
-        var clientAuth = switch (tls.clientAuth()) {
-            case REQUIRED -> ClientAuth.REQUIRE;
-            case NONE -> ClientAuth.NONE;
-        };
-        return pair(identity, tls.options(), context -> context.trustManager(trusted), clientAuth);
+                new RenewedSslContext(() -> outgoing.get().client()),
+                new RenewedSslContext(() -> incoming.get().server()),
+                policy);
     }
 
     /** No peer checks this certificate, but TLS needs one. */
-    private static TlsContexts anonymous(TlsOptions options) {
-        return pair(
+    private static TlsContexts anonymous(TlsOptions options, PeerTlsPolicy policy) {
+        var contexts = pair(
                 SelfSigned.create("O=raft-kv", List.of("localhost"), Duration.ofDays(365)),
                 options,
                 context -> context.trustManager(InsecureTrustManagerFactory.INSTANCE),
                 ClientAuth.NONE);
+        return new TlsContexts(contexts.client(), contexts.server(), policy);
     }
 
-    private static TlsContexts pair(
+    private record Pair(SslContext client, SslContext server) {}
+
+    private static Pair pair(
             Identity identity, TlsOptions options, UnaryOperator<SslContextBuilder> trust, ClientAuth clientAuth) {
         var client = SslContextBuilder.forClient().keyManager(identity.privateKey(), identity.chain());
         var server = SslContextBuilder.forServer(identity.privateKey(), identity.chain())
                 .clientAuth(clientAuth);
-        return new TlsContexts(build(trust.apply(client), options), build(trust.apply(server), options));
+        return new Pair(build(trust.apply(client), options), build(trust.apply(server), options));
     }
 
     private static SslContext build(SslContextBuilder builder, TlsOptions options) {

@@ -41,7 +41,12 @@ class StoreInterleavingTest {
             var store = new MvccStore(new MemoryStore());
             var limits = new Watches.Limits(10, 10, 1 << 20, WatchMemory.unlimited());
             var watches = new Watches(
-                    scheduler, store, 1 << 20, new Watches.Settings(Duration.ofHours(1), 1024, limits), store::header);
+                    scheduler,
+                    store,
+                    1 << 20,
+                    new Watches.Settings(Duration.ofHours(1), 1024, limits),
+                    store::header,
+                    CompletableFuture::new);
             var revisions = new ArrayList<Long>();
             var client = Stubs.proxy(Subscriber.class, (self, method, arguments) -> {
                 if (method.getName().equals("send")) {

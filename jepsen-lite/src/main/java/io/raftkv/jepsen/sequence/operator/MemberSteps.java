@@ -9,10 +9,12 @@ import static io.raftkv.jepsen.sequence.operator.Reports.requireText;
 
 import io.raftkv.jepsen.sequence.KvCluster;
 import io.raftkv.jepsen.sequence.SequenceRun;
+import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 
 /** The steps of {@code members.md} and {@code replace-member.md}. */
@@ -81,6 +83,23 @@ record MemberSteps(Operator operator, SequenceRun run, KvCluster cluster, Report
         operator.kvctl(1, "endpoint health --cluster --command-timeout=1s");
         operator.start(absent, "--initial-corrupt-check");
         operator.restart(absent);
+    }
+
+    /** Cuts off a member while the others work on. No other one may then be stopped or removed. */
+    void partition() {
+        int isolated = run.chance(50) ? cluster.leader() : operator.anyServer();
+        var majority = except(isolated);
+        run.note("isolate n" + isolated);
+        run.network().isolate(isolated);
+        VirtualTime.sleep(Duration.ofSeconds(5)); // a write to a leader that is cut off would have an unknown outcome
+        operator.work(OperatorSequence.SNAPSHOT_COUNT, majority);
+        cluster.kvctl(majority, "", Operator.words("diagnose --interval=1s --command-timeout=2s"))
+                .require(1);
+        cluster.kvctl(majority, "", Operator.words("member ok-to-stop n" + majority.getFirst()))
+                .require(1);
+        cluster.kvctl(majority, "", Operator.words("member remove", operator.id(majority.getLast())))
+                .require(1);
+        run.network().heal();
     }
 
     void moveLeader() {

@@ -106,8 +106,15 @@ final class Operator {
 
     /** Makes so many random changes in each keyspace. */
     void work(int changes) {
-        models.forEach((name, model) ->
-                use(name, client -> IntStream.range(0, changes).forEach(i -> model.change(client, run))));
+        work(changes, cluster.running());
+    }
+
+    /** The same through only these servers. */
+    void work(int changes, List<Integer> servers) {
+        models.forEach((name, model) -> use(
+                name,
+                run.pick(servers),
+                client -> IntStream.range(0, changes).forEach(i -> model.change(client, run))));
     }
 
     /** Compares each keyspace at each running server with its model. */
@@ -117,13 +124,13 @@ final class Operator {
         }
     }
 
-    /** Accepts the revision of a keyspace if it was raised to the microseconds of a time since {@code begun}. */
+    /** Accepts the revision of a keyspace if it was raised to the floor of a time since {@code begun}. */
     void expectRaised(String keyspace, Instant begun) {
         use(keyspace, client -> {
             long revision = client.get("ready").header().revision();
-            var time = Instant.EPOCH.plus(revision, ChronoUnit.MICROS);
-            if (time.isBefore(begun) || time.isAfter(Instant.now())) {
-                throw mismatch("the revision of " + keyspace, revision, "the microseconds of a time since " + begun);
+            var time = Instant.parse("2025-01-01T00:00:00Z").plus(20 * revision, ChronoUnit.MICROS);
+            if (time.isBefore(begun.truncatedTo(ChronoUnit.MILLIS)) || time.isAfter(Instant.now())) {
+                throw mismatch("the revision of " + keyspace, revision, "the floor of a time since " + begun);
             }
             model(keyspace).raiseTo(revision);
         });

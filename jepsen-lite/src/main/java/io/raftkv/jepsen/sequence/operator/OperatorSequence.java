@@ -54,20 +54,37 @@ public final class OperatorSequence {
             reports.awaitReady();
         });
         Map<String, Step> some = Map.of(
-                "exchange a member", members::exchange,
-                "rebuild a member", members::rebuild,
-                "recover a keyspace", keyspaces::recover,
-                "remove a keyspace", keyspaces::remove,
-                "exceed a quota", maintenance::exceedQuota,
-                "restore a backup", recovery::restore,
-                "recover from survivors", recovery::recover);
+                "exchange a member",
+                members::exchange,
+                "partition the cluster",
+                members::partition,
+                "rebuild a member",
+                members::rebuild,
+                "recover a keyspace",
+                keyspaces::recover,
+                "remove a keyspace",
+                keyspaces::remove,
+                "exceed a quota",
+                maintenance::exceedQuota,
+                "restore a backup",
+                recovery::restore,
+                "recover from survivors",
+                recovery::recover);
         Map<String, Step> others = Map.of(
-                "replace a machine", members::replace,
-                "catch up by snapshots", members::catchUp,
-                "drain a machine", keyspaces::drain,
-                "restore a keyspace", keyspaces::restore,
-                "repair a corrupt member", maintenance::corrupt,
-                "force a new cluster", recovery::forceNewCluster);
+                "replace a machine",
+                members::replace,
+                "catch up by snapshots",
+                members::catchUp,
+                "drain a machine",
+                keyspaces::drain,
+                "restore a keyspace",
+                keyspaces::restore,
+                "repair a corrupt member",
+                maintenance::corrupt,
+                "repair a split brain",
+                recovery::splitBrain,
+                "force a new cluster",
+                recovery::forceNewCluster);
         var steps = new TreeMap<>(takesTurn(run, 4) ? some : others);
         steps.replaceAll((name, step) -> () -> {
             step.run();

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sequence.operator;
 
+import static io.raftkv.jepsen.sequence.ScenarioFailure.eventually;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireThrows;
 import static io.raftkv.jepsen.sequence.operator.Operator.DEFAULT;
@@ -8,6 +9,7 @@ import static io.raftkv.jepsen.sequence.operator.Reports.requireText;
 
 import io.raftkv.jepsen.sequence.CommandResult;
 import io.raftkv.jepsen.sequence.KvCluster;
+import io.raftkv.jepsen.sequence.ScenarioFailure;
 import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.server.config.StartRefusedException;
@@ -18,9 +20,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The steps of {@code backup.md}, {@code restore.md} and {@code recovery.md}. Each creates a new cluster. */
+/** The steps of {@code backup.md}, {@code restore.md}, {@code recovery.md} and {@code split-brain.md}. Each creates a new cluster. */
 record RecoverySteps(Operator operator, SequenceRun run, KvCluster cluster, Reports reports) {
 
     /** Restores a backup that has replaced an earlier one. */
@@ -122,6 +125,38 @@ record RecoverySteps(Operator operator, SequenceRun run, KvCluster cluster, Repo
         cluster.kill(server);
         force(server, List.of());
         operator.grow();
+    }
+
+    /** Recovers one member while the majority is away, and then keeps the majority's side. */
+    void splitBrain() throws Exception {
+        int lone = operator.anyServer();
+        String id = operator.id(lone);
+        var majority = operator.killAll().stream().filter(it -> it != lone).toList();
+        operator.start(lone, "--force-new-cluster");
+        var abandoned = new AtomicLong();
+        operator.use(
+                DEFAULT,
+                client -> abandoned.set(client.put("abandoned", "").header().revision()));
+        cluster.start(majority);
+        for (var side : List.of(List.of(lone), majority)) {
+            var diagnose = Operator.words("diagnose --output=json --command-timeout=2s");
+            eventually(() ->
+                    requireText("diagnose", cluster.kvctl(side, "", diagnose).require(1), "other_cluster"));
+            Path backup = run.newPath("side.db");
+            cluster.kvctl(side, "", Operator.words("snapshot save", backup)).require(0);
+            operator.kvutl("snapshot status", backup).require(0);
+        }
+        cluster.stop(lone);
+        operator.moveAside(lone);
+        operator.work(3);
+        operator.start(lone, "--rebuild-from-peers=" + id);
+        reports.awaitReady();
+        var watch = SequenceRun.inBackground(
+                () -> cluster.kvctl(List.of(lone), "", Operator.words("watch abandoned --rev", abandoned.get() + 1)));
+        requireText(
+                "a watch of the discarded side",
+                ScenarioFailure.await("its end", watch).toString(),
+                "compacted|future revision");
     }
 
     /** The start is interrupted in each of these directories first. */

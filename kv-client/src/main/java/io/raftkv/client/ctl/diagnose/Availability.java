@@ -38,8 +38,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
 
     private static final int USUAL_LEADER_CHANGES_PER_HOUR = 3;
 
-    /** A recovery raises the revision to the microseconds since 1970, which are more than this. No cluster gets there by writing. */
-    private static final long RAISED_REVISION = 1_000_000_000_000_000L;
+    /** A recovery raises the revision above this. No cluster gets there by writing. */
+    private static final long RAISED_REVISION = 1_000_000_000_000L;
 
     void check() {
         if (facts.servers().isEmpty()) {
@@ -298,7 +298,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             var reason = REFUSALS.get(refused.label("reason"));
             if (reason != null && refused.value() > 0) {
                 report(
-                        Problem.PEER_REFUSED,
+                        refused.label("reason").equals("other_cluster") ? Problem.OTHER_CLUSTER : Problem.PEER_REFUSED,
                         facts.name(server) + " refuses connections of a server that " + reason,
                         "look for 'refused a connection' in its log, which names the server"
                                 + (refused.label("reason").equals("other_cluster")

@@ -6,6 +6,8 @@ public enum Problem {
     CERTIFICATE_INVALID(Severity.CRITICAL, "kv-server/docs/tls.md#renew-certificates"),
     /** A server was started with the data directory of another member. */
     WRONG_DIRECTORY(Severity.CRITICAL, "kv-server/docs/troubleshooting.md#wrong-directory-or-duplicate-name"),
+    /** The cluster has lost acknowledged writes, which one member still has. */
+    WRITES_LOST(Severity.CRITICAL, "kv-server/docs/split-brain.md#a-rolled-back-disk"),
     /** A member has lost its data. */
     DATA_LOST(Severity.CRITICAL, "kv-server/docs/replace-member.md#a-damaged-member"),
     /** A file of a member is damaged. */

@@ -2,6 +2,7 @@ package io.raftkv.client.ctl.diagnose;
 
 import java.math.BigInteger;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -35,6 +36,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
         for (var server : facts.servers()) {
             server.status().errors().forEach(error -> explain(server, error));
             checkSpace(server);
+            checkMigrations(server);
             checkSpeed(server);
         }
         // A full member that is behind cannot check a login, so only its metrics are known.
@@ -142,6 +144,23 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                             + Math.round(100.0 * server.status().dbSize() / quota)
                             + " % of the size that its quota allows",
                     SHRINK + ", or raise --quota-backend-bytes");
+        }
+    }
+
+    private void checkMigrations(ServerFacts server) {
+        for (String metric : List.of("raftkv_migration_needed_bytes", "raftkv_keyspace_migration_needed_bytes")) {
+            for (var needed : server.metrics().all(metric)) {
+                if (needed.value() > 0) {
+                    String keyspace = needed.label("keyspace");
+                    report(
+                            Problem.LITTLE_SPACE,
+                            "the store of " + facts.name(server)
+                                    + (keyspace.isEmpty() ? "" : " in the keyspace " + keyspace)
+                                    + " cannot migrate to a faster format without " + Math.round(needed.value() / 1e6)
+                                    + " MB of free space",
+                            ENLARGE + ", or raise the quota");
+                }
+            }
         }
     }
 

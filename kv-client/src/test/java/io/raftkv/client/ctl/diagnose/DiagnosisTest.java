@@ -438,6 +438,13 @@ class DiagnosisTest {
     }
 
     @Test
+    void migrationThatWaitsForSpaceIsReported() {
+        b.metrics = "raftkv_migration_needed_bytes 0\nraftkv_keyspace_migration_needed_bytes{keyspace=\"events\"} 9e7";
+
+        assertOnly(Problem.LITTLE_SPACE, "keyspace events cannot migrate to a faster format without 90 MB");
+    }
+
+    @Test
     void aMissingBackupIsNotedOnlyIfNoMemberCanHaveSentItInTheLastDay() {
         for (var each : all) {
             each.metrics = "raftkv_backups_sent_total " + (each.equals(b) ? 1 : 0)

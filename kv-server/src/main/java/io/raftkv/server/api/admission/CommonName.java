@@ -1,15 +1,9 @@
 package io.raftkv.server.api.admission;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.raftkv.raft.tls.Der;
-import java.security.cert.CertificateEncodingException;
+import io.raftkv.raft.tls.CertificateNames;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +16,6 @@ public final class CommonName {
      * connection.
      */
     private static final String KEPT = CommonName.class.getName();
-
-    /** The DER encoding of 2.5.4.3, the object identifier of a common name. */
-    private static final byte[] COMMON_NAME = {0x55, 4, 3};
-
-    /** The tag of the version field, the only optional field before a certificate's subject. */
-    private static final int VERSION = 0xa0;
-
-    private static final int UTF8_STRING = 0x0c;
-    private static final int NUMERIC_STRING = 0x12;
-    private static final int PRINTABLE_STRING = 0x13;
-    private static final int T61_STRING = 0x14;
-    private static final int IA5_STRING = 0x16;
-    private static final int BMP_STRING = 0x1e;
 
     /** The name that another machine has read, for a call that it has forwarded. */
     public static final Attributes.Key<String> FORWARDED = Attributes.Key.create("forwarded common name");
@@ -67,49 +48,11 @@ public final class CommonName {
 
     private static String read(SSLSession session) {
         try {
-            return session.getPeerCertificates()[0] instanceof X509Certificate certificate ? of(certificate) : "";
+            return session.getPeerCertificates()[0] instanceof X509Certificate certificate
+                    ? CertificateNames.commonName(certificate)
+                    : "";
         } catch (SSLPeerUnverifiedException noCertificate) {
             return "";
         }
-    }
-
-    /**
-     * The common name in a certificate. As in etcd, the last one counts if there are several, even within one element of
-     * the name. Java's classes for names do not keep the order within an element.
-     */
-    static String of(X509Certificate certificate) {
-        try {
-            var name = "";
-            for (var element : Der.decode(subject(certificate).content())) {
-                for (var attribute : Der.decode(element.content())) {
-                    var typeAndValue = Der.decode(attribute.content());
-                    if (Arrays.equals(typeAndValue.get(0).content(), COMMON_NAME)) {
-                        name = text(typeAndValue.get(1));
-                    }
-                }
-            }
-            return name;
-        } catch (CertificateEncodingException | IllegalArgumentException | IndexOutOfBoundsException malformed) {
-            return "";
-        }
-    }
-
-    /** The fields before the subject are the serial number, the signature's algorithm, the issuer and the validity. */
-    private static Der subject(X509Certificate certificate) throws CertificateEncodingException {
-        var content = Der.decode(certificate.getTBSCertificate()).getFirst().content();
-        return Der.decode(content).stream()
-                .filter(field -> field.tag() != VERSION)
-                .skip(4)
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("a certificate without a subject"));
-    }
-
-    private static String text(Der value) {
-        return switch (value.tag()) {
-            case UTF8_STRING, NUMERIC_STRING, PRINTABLE_STRING, IA5_STRING -> new String(value.content(), UTF_8);
-            case T61_STRING -> new String(value.content(), ISO_8859_1);
-            case BMP_STRING -> new String(value.content(), UTF_16BE);
-            default -> "";
-        };
     }
 }

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.raftkv.raft.tls.AcceptedCertificates;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.PemFile;
 import io.raftkv.raft.tls.Renewed;
@@ -97,14 +98,21 @@ final class ClientTls {
     private static SslContext context(Identity identity, ClientSecurity.Tls tls, Versions versions) {
         var context = SslContextBuilder.forServer(identity.privateKey(), identity.chain());
         tls.clients()
-                .ifPresent(clients ->
-                        context.clientAuth(ClientAuth.REQUIRE).trustManager(AcceptedCertificates.of(clients)));
+                .ifPresent(clients -> context.clientAuth(ClientAuth.REQUIRE).trustManager(accepted(clients)));
         GrpcSslContexts.configure(context, SslProvider.JDK).applicationProtocolConfig(versions.alpn());
         try {
             return tls.options().applyTo(context).build();
         } catch (SSLException | IllegalArgumentException e) {
             throw new IllegalArgumentException("TLS cannot be used with these settings: " + e.getMessage(), e);
         }
+    }
+
+    private static AcceptedCertificates accepted(ClientSecurity.AcceptedClients clients) {
+        return new AcceptedCertificates(
+                new PemFile("--trusted-ca-file", clients.trustedCa()),
+                clients.revoked().map(file -> new PemFile("--client-crl-file", file)),
+                new AcceptedCertificates.Names("--client-cert-allowed-hostname", clients.hostnames()),
+                AcceptedCertificates.Names.ANY);
     }
 
     /** Uses the files from an earlier start if they are still valid, because clients may have a copy of them. */

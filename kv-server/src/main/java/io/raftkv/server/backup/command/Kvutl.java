@@ -1,6 +1,7 @@
 package io.raftkv.server.backup.command;
 
 import io.raftkv.client.ctl.BadUsage;
+import io.raftkv.client.ctl.FlagOrder;
 import io.raftkv.common.StandardOutput;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.config.LogOutput;
@@ -54,13 +55,13 @@ public final class Kvutl implements Runnable {
             err.println("kvutl: " + notUtf8.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
-        return new CommandLine(new Kvutl())
+        var root = new CommandLine(new Kvutl())
                 .addSubcommand(new InitCommand(out))
                 .addSubcommand(new SnapshotFileCommand(out))
                 .addSubcommand(new RecoverCommand(out))
                 .addSubcommand(new DiagnoseFilesCommand(out))
-                .addSubcommand(new StatefulSetCommand())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+                .addSubcommand(new StatefulSetCommand());
+        return root.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
@@ -77,7 +78,7 @@ public final class Kvutl implements Runnable {
                         refuse(command, String.valueOf(refused.getMessage()), CommandLine.ExitCode.USAGE);
                     default -> throw failure;
                 })
-                .execute(arguments);
+                .execute(FlagOrder.afterCommand(root, List.of(arguments)));
     }
 
     private static int refuse(CommandLine command, String message, int code) {

@@ -2,11 +2,13 @@ package io.raftkv.server.backup.command;
 
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
+import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.mvcc.Revision;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -22,7 +24,6 @@ import picocli.CommandLine.ParameterException;
 
 /** The flags that describe the member whose data directory {@code snapshot restore} or {@code recover} writes. */
 final class NewMemberFlags {
-    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
 
     @Mixin
     private ConfigFileFlag server = new ConfigFileFlag();
@@ -37,9 +38,15 @@ final class NewMemberFlags {
     private @Nullable Path dataDir;
 
     @Option(
+            names = "--wal-dir",
+            paramLabel = "DIR",
+            description = "The server's --wal-dir. It moves the log there at its first start.")
+    private @Nullable Path walDir;
+
+    @Option(
             names = "--initial-advertise-peer-urls",
             paramLabel = "URL",
-            defaultValue = DEFAULT_PEER_URL,
+            defaultValue = PeerUrls.DEFAULT,
             description = "URL at which other members can reach this one. Default: ${DEFAULT-VALUE}")
     private String peerUrl = "";
 
@@ -161,7 +168,8 @@ final class NewMemberFlags {
             return new StoreRestore(auth, addedRevisions);
         }
         if (time != null || isOnlyMember) {
-            return StoreRestore.aboveAllRevisions(auth, time == null ? now : time);
+            return StoreRestore.raising(
+                    auth, RevisionFloor.onScaleOf(savedFloor, RevisionFloor.at(time == null ? now : time)));
         }
         // Several members must arrive at the same revision, so none may read its clock.
         command.getErr()
@@ -179,7 +187,9 @@ final class NewMemberFlags {
         out.printf("restored revision %d and %d leases to %s%n", first.revision(), first.leases(), directory());
         first.left().forEach(left -> out.println("not restored: " + left));
         restored.notes().forEach(out::println);
-        out.printf("start this member with --name=%s --data-dir=%s and its URLs%n", name, directory());
+        out.printf(
+                "start this member with --name=%s --data-dir=%s%s and its URLs%n",
+                name, directory(), walDir == null ? "" : " --wal-dir=" + walDir);
         if (server.config().isPresent() && initialCluster == null) {
             out.println("it is the only member; the other servers join it with empty data directories");
         }

@@ -1,7 +1,6 @@
 package io.raftkv.server.backup.command;
 
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.PeerClient;
 import java.nio.file.Path;
@@ -28,6 +27,6 @@ final class PeerTlsFlags {
             throw new StartRefusedException(
                     "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file need each other");
         }
-        return new PeerClient(server.config().map(ServerConfig::peerSecurity).orElseGet(PeerSecurity.Plaintext::new));
+        return server.config().map(PeerClient::new).orElseGet(() -> new PeerClient(new PeerSecurity.Plaintext()));
     }
 }

@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,18 +69,9 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
         this(authPolicy, addedRevisions, 0);
     }
 
-    /**
-     * Raises the revision to the microseconds since 1970. No cluster makes a million revisions a second, so that is above
-     * every revision that a client has seen, even after an earlier restore of this kind. It stays below 2^53, so JavaScript
-     * reads it exactly.
-     */
+    /** Raises the revision to the {@link RevisionFloor} of this time. */
     public static StoreRestore aboveAllRevisions(AuthPolicy authPolicy, Instant now) {
-        return raising(authPolicy, floorAt(now));
-    }
-
-    /** The floor of {@link #aboveAllRevisions}. */
-    public static long floorAt(Instant now) {
-        return ChronoUnit.MICROS.between(Instant.EPOCH, now);
+        return raising(authPolicy, RevisionFloor.at(now));
     }
 
     /** Raises the revision to a floor, or by a billion if it has reached that. */
@@ -139,8 +129,9 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
             }
             store.add(catalog);
             long leases = fill(store, database);
-            if (addedRevisions > 0 || store.revision() < revisionFloor) {
-                compacted = store.revision() < revisionFloor ? revisionFloor : store.revision() + addedRevisions;
+            long floor = RevisionFloor.onScaleOf(store.revision(), revisionFloor);
+            if (addedRevisions > 0 || store.revision() < floor) {
+                compacted = store.revision() < floor ? floor : store.revision() + addedRevisions;
                 store.raise(compacted);
             }
             store.finish(compacted, ClusterIdentity.RESTORED_INDEX);

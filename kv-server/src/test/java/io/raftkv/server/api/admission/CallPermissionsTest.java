@@ -37,6 +37,7 @@ import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.PatientClock;
 import io.raftkv.server.api.admission.ExpectedRights.Row;
@@ -183,7 +184,9 @@ class CallPermissionsTest {
                                 TokenSettings.Simple.DEFAULT, BCrypt.MIN_COST, AuthSettings.CommonNames.IDENTIFY_USERS),
                         null,
                         RequestLogs.DEFAULTS,
-                        KeyspaceSettings.DEFAULTS),
+                        KeyspaceSettings.DEFAULTS,
+                        PeerTlsPolicy.DEFAULT,
+                        null),
                 PatientClock.SHARED);
         connection = ManagedChannelBuilder.forAddress("127.0.0.1", ports.get(0))
                 .usePlaintext()

@@ -15,6 +15,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthStatusResponse;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.raft.tls.CertificateNames;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.auth.AuthCopy;
@@ -97,7 +98,7 @@ class CertificateUsersTest {
     }
 
     private static String nameIn(String subject) {
-        return CommonName.of(SelfSigned.create(subject, List.of("localhost"), Duration.ofDays(1))
+        return CertificateNames.commonName(SelfSigned.create(subject, List.of("localhost"), Duration.ofDays(1))
                 .chain()
                 .getFirst());
     }

@@ -24,6 +24,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.LoggedLines;
 import io.raftkv.server.api.admission.CallLimit;
 import io.raftkv.server.api.admission.Responses;
@@ -91,7 +92,9 @@ class CallLimitTest {
                 usual.auth(),
                 usual.traceFile(),
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
     }
 
     /** Answers reads, and leaves puts to the test. */

@@ -24,6 +24,7 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
@@ -328,7 +329,9 @@ class ClientPortsTest {
                 AuthSettings.DEFAULTS,
                 null,
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
     }
 
     private static HttpResponse<String> get(int port, String path) throws Exception {

@@ -28,6 +28,7 @@ import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
+import io.raftkv.raft.transport.PeerTlsPolicy;
 import io.raftkv.server.LoggedLines;
 import io.raftkv.server.config.ClientSecurity;
 import io.raftkv.server.config.KeyspaceSettings;
@@ -291,7 +292,9 @@ class ClientTlsTest {
                 plain.auth(),
                 plain.traceFile(),
                 RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                KeyspaceSettings.DEFAULTS,
+                PeerTlsPolicy.DEFAULT,
+                null);
         var pages = new HttpEndpoints(Map.of(
                 "/hello", query -> CompletableFuture.completedFuture(new HttpAnswer(200, "text/plain", "hello"))));
         return TestPorts.open(

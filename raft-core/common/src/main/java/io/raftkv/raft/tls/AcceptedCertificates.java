@@ -1,53 +1,63 @@
-package io.raftkv.server.api.port;
+package io.raftkv.raft.tls;
 
-import io.netty.util.NetUtil;
-import io.raftkv.raft.tls.PemFile;
-import io.raftkv.server.config.ClientSecurity;
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts clients whose certificates were signed by a trusted CA, are not revoked, and are valid for an allowed
- * name. Java's own check of revocation is not used, because it also refuses certificates of CAs that have not
- * published a list.
+ * Accepts certificates that a trusted CA has signed and not revoked. That of a client must also have an allowed name. Java's
+ * own check of revocation is not used, because it also refuses certificates of CAs that have not published a list.
  */
-final class AcceptedCertificates extends X509ExtendedTrustManager {
+@Internal
+public final class AcceptedCertificates extends X509ExtendedTrustManager {
+    /**
+     * The names of which a client's certificate must have one.
+     *
+     * @param setting what the user calls the list, for messages
+     * @param allowed empty to allow all
+     */
+    public record Names(String setting, List<String> allowed) {
+        /** Allows all names. */
+        public static final Names ANY = new Names("", List.of());
+
+        private void require(X509Certificate certificate, Predicate<String> isOfCertificate)
+                throws CertificateException {
+            if (!allowed.isEmpty() && allowed.stream().noneMatch(isOfCertificate)) {
+                throw new CertificateException(
+                        "not valid for any of " + setting + ": " + certificate.getSubjectX500Principal());
+            }
+        }
+    }
 
     private final X509ExtendedTrustManager caCertificates;
     private final List<X509CRL> revoked;
-    private final List<String> hostnames;
-
-    private AcceptedCertificates(
-            X509ExtendedTrustManager caCertificates, List<X509CRL> revoked, List<String> hostnames) {
-        this.caCertificates = caCertificates;
-        this.revoked = revoked;
-        this.hostnames = hostnames;
-    }
+    private final String revokedSetting;
+    private final Names hostnames;
+    private final Names commonNames;
 
     /**
      * Reads the files.
      *
-     * @throws IllegalArgumentException if a file cannot be used, with its flag
+     * @throws IllegalArgumentException if a file cannot be used, with its setting
      */
-    static AcceptedCertificates of(ClientSecurity.AcceptedClients clients) {
-        return new AcceptedCertificates(
-                trusting(new PemFile("--trusted-ca-file", clients.trustedCa()).certificates()),
-                clients.revoked()
-                        .map(file -> new PemFile("--client-crl-file", file).revocationLists())
-                        .orElse(List.of()),
-                clients.hostnames());
+    public AcceptedCertificates(PemFile trustedCa, Optional<PemFile> revoked, Names hostnames, Names commonNames) {
+        this.caCertificates = trusting(trustedCa.certificates());
+        this.revoked = revoked.map(PemFile::revocationLists).orElse(List.of());
+        this.revokedSetting = revoked.map(PemFile::setting).orElse("");
+        this.hostnames = hostnames;
+        this.commonNames = commonNames;
     }
 
     private static X509ExtendedTrustManager trusting(List<X509Certificate> caCertificates) {
@@ -71,15 +81,17 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
 
     private void check(X509Certificate[] chain) throws CertificateException {
         chain[0].checkValidity(); // Java accepts an expired certificate if it is itself one of the CAs
+        requireNotRevoked(chain);
+        hostnames.require(chain[0], name -> CertificateNames.match(chain[0], name));
+        commonNames.require(chain[0], name -> name.equals(CertificateNames.commonName(chain[0])));
+    }
+
+    private void requireNotRevoked(X509Certificate[] chain) throws CertificateException {
         for (var certificate : chain) {
             if (revoked.stream().anyMatch(list -> list.isRevoked(certificate))) {
-                throw new CertificateException("revoked by --client-crl-file: serial number "
+                throw new CertificateException("revoked by " + revokedSetting + ": serial number "
                         + certificate.getSerialNumber().toString(16));
             }
-        }
-        if (!hostnames.isEmpty() && hostnames.stream().noneMatch(name -> CertificateNames.match(chain[0], name))) {
-            throw new CertificateException(
-                    "not valid for any of --client-cert-allowed-hostname: " + chain[0].getSubjectX500Principal());
         }
     }
 
@@ -104,62 +116,27 @@ final class AcceptedCertificates extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {
-        throw noServer();
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        caCertificates.checkServerTrusted(chain, authType, engine);
+        requireNotRevoked(chain);
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket) {
-        throw noServer();
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        caCertificates.checkServerTrusted(chain, authType, socket);
+        requireNotRevoked(chain);
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType) {
-        throw noServer();
-    }
-
-    private static UnsupportedOperationException noServer() {
-        return new UnsupportedOperationException("only clients are checked");
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        caCertificates.checkServerTrusted(chain, authType);
+        requireNotRevoked(chain);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return caCertificates.getAcceptedIssuers();
-    }
-
-    /** Compares the subject alternative names of a certificate with a name (RFC 9525). */
-    private static final class CertificateNames {
-
-        private static final int DNS_NAME = 2;
-        private static final int IP_ADDRESS = 7;
-
-        /** Whether a certificate is valid for a host name or an IP address. */
-        static boolean match(X509Certificate certificate, String host) {
-            try {
-                var names = certificate.getSubjectAlternativeNames();
-                return names != null
-                        && names.stream().anyMatch(name -> match((int) name.get(0), String.valueOf(name.get(1)), host));
-            } catch (CertificateParsingException malformed) {
-                return false;
-            }
-        }
-
-        private static boolean match(int kind, String name, String host) {
-            return switch (kind) {
-                case DNS_NAME -> matchDns(name.toLowerCase(Locale.ROOT), host.toLowerCase(Locale.ROOT));
-                case IP_ADDRESS -> {
-                    var address = NetUtil.createByteArrayFromIpAddressString(host);
-                    yield address != null && Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name));
-                }
-                default -> false;
-            };
-        }
-
-        /** A wildcard stands for exactly one label, the first. */
-        private static boolean matchDns(String name, String host) {
-            int dot = host.indexOf('.');
-            return name.equals(host)
-                    || (dot > 0 && name.startsWith("*.") && name.substring(1).equals(host.substring(dot)));
-        }
     }
 }

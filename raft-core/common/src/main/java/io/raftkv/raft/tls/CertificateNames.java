@@ -1,0 +1,104 @@
+package io.raftkv.raft.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.util.NetUtil;
+import io.raftkv.common.Internal;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Locale;
+
+/** Reads the names in a certificate. */
+@Internal
+public final class CertificateNames {
+
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    /** The DER encoding of 2.5.4.3, the object identifier of a common name. */
+    private static final byte[] COMMON_NAME = {0x55, 4, 3};
+    /** The tag of the version field, the only optional field before a certificate's subject. */
+    private static final int VERSION = 0xa0;
+
+    private static final int UTF8_STRING = 0x0c;
+    private static final int NUMERIC_STRING = 0x12;
+    private static final int PRINTABLE_STRING = 0x13;
+    private static final int T61_STRING = 0x14;
+    private static final int IA5_STRING = 0x16;
+    private static final int BMP_STRING = 0x1e;
+
+    private CertificateNames() {}
+
+    /** Whether a certificate is valid for a host name or an IP address (RFC 9525). */
+    static boolean match(X509Certificate certificate, String host) {
+        try {
+            var names = certificate.getSubjectAlternativeNames();
+            return names != null
+                    && names.stream().anyMatch(name -> match((int) name.get(0), String.valueOf(name.get(1)), host));
+        } catch (CertificateParsingException malformed) {
+            return false;
+        }
+    }
+
+    private static boolean match(int kind, String name, String host) {
+        return switch (kind) {
+            case DNS_NAME -> matchDns(name.toLowerCase(Locale.ROOT), host.toLowerCase(Locale.ROOT));
+            case IP_ADDRESS -> {
+                var address = NetUtil.createByteArrayFromIpAddressString(host);
+                yield address != null && Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name));
+            }
+            default -> false;
+        };
+    }
+
+    /** A wildcard stands for exactly one label, the first. */
+    private static boolean matchDns(String name, String host) {
+        int dot = host.indexOf('.');
+        return name.equals(host)
+                || (dot > 0 && name.startsWith("*.") && name.substring(1).equals(host.substring(dot)));
+    }
+
+    /**
+     * The common name in a certificate. As in etcd, the last one counts if there are several, even within one element of
+     * the name. Java's classes for names do not keep the order within an element.
+     */
+    public static String commonName(X509Certificate certificate) {
+        try {
+            var name = "";
+            for (var element : Der.decode(subject(certificate).content())) {
+                for (var attribute : Der.decode(element.content())) {
+                    var typeAndValue = Der.decode(attribute.content());
+                    if (Arrays.equals(typeAndValue.get(0).content(), COMMON_NAME)) {
+                        name = text(typeAndValue.get(1));
+                    }
+                }
+            }
+            return name;
+        } catch (CertificateEncodingException | IllegalArgumentException | IndexOutOfBoundsException malformed) {
+            return "";
+        }
+    }
+
+    /** The fields before the subject are the serial number, the signature's algorithm, the issuer and the validity. */
+    private static Der subject(X509Certificate certificate) throws CertificateEncodingException {
+        var content = Der.decode(certificate.getTBSCertificate()).getFirst().content();
+        return Der.decode(content).stream()
+                .filter(field -> field.tag() != VERSION)
+                .skip(4)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("a certificate without a subject"));
+    }
+
+    private static String text(Der value) {
+        return switch (value.tag()) {
+            case UTF8_STRING, NUMERIC_STRING, PRINTABLE_STRING, IA5_STRING -> new String(value.content(), UTF_8);
+            case T61_STRING -> new String(value.content(), ISO_8859_1);
+            case BMP_STRING -> new String(value.content(), UTF_16BE);
+            default -> "";
+        };
+    }
+}

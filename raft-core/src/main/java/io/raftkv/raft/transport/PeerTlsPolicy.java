@@ -1,0 +1,37 @@
+package io.raftkv.raft.transport;
+
+import io.raftkv.common.Internal;
+import io.raftkv.raft.tls.AcceptedCertificates.Names;
+import io.raftkv.raft.tls.PemFile;
+import java.util.Optional;
+
+/**
+ * The settings of TLS between servers beyond those of {@link PeerSecurity}.
+ *
+ * @param clientFiles what this server presents when it connects; empty for the certificate with which it listens
+ * @param revoked a certificate revocation list, which applies in both directions
+ * @param hostnames the subject alternative names that may connect to this server
+ * @param commonNames the common names that may connect to this server
+ * @param allowsPlaintext whether this server also works with those that have no TLS, while a cluster switches to it or back
+ */
+@Internal
+public record PeerTlsPolicy(
+        Optional<ClientFiles> clientFiles,
+        Optional<PemFile> revoked,
+        Names hostnames,
+        Names commonNames,
+        boolean allowsPlaintext) {
+    /** Leaves everything to {@link PeerSecurity}. */
+    public static final PeerTlsPolicy DEFAULT =
+            new PeerTlsPolicy(Optional.empty(), Optional.empty(), Names.ANY, Names.ANY, false);
+
+    /** A certificate and its key. */
+    public record ClientFiles(PemFile certificate, PemFile privateKey) {}
+
+    /** Whether some certificates of the trusted CAs are refused. */
+    public boolean restrictsPeers() {
+        return revoked.isPresent()
+                || !hostnames.allowed().isEmpty()
+                || !commonNames.allowed().isEmpty();
+    }
+}
