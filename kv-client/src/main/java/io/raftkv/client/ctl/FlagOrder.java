@@ -7,6 +7,8 @@ import picocli.CommandLine;
 
 /** Lets the flags of a command stand before its name, as etcd's tools do. */
 public final class FlagOrder {
+    private static final String FLAG = "(?s)--?[a-zA-Z].*";
+
     private FlagOrder() {}
 
     /** Moves the flags that are unknown where they stand, with their values, behind the name of the innermost command. */
@@ -20,7 +22,7 @@ public final class FlagOrder {
             if (subcommand != null) {
                 ordered.add(word);
                 command = subcommand;
-            } else if (word.matches("(?s)--?[a-zA-Z].*")) {
+            } else if (word.matches(FLAG)) {
                 String name = word.startsWith("--") ? word.split("=", 2)[0] : word.substring(0, 2);
                 var option = command.getCommandSpec().optionsMap().get(name);
                 var target = option == null ? early : ordered;
@@ -42,6 +44,6 @@ public final class FlagOrder {
     }
 
     private static boolean isValue(String word, CommandLine command) {
-        return !word.startsWith("--") && !command.getSubcommands().containsKey(word);
+        return !word.matches(FLAG) && !command.getSubcommands().containsKey(word);
     }
 }

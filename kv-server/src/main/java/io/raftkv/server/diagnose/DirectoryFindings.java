@@ -29,7 +29,9 @@ final class DirectoryFindings {
                 .filter(Intact.class::isInstance)
                 .map(Intact.class::cast)
                 .toList();
-        recovery.compare(intact);
+        if (directories.stream().noneMatch(Directory.WithLostWrites.class::isInstance)) { // the others only look intact
+            recovery.compare(intact);
+        }
         directories.forEach(recovery::describeReplicas);
         return recovery.findings;
     }

@@ -154,7 +154,7 @@ public final class DataParts {
         return Files.isDirectory(top) && (Files.isSymbolicLink(top) || isMountPoint(top));
     }
 
-    private static boolean isMountPoint(Path directory) throws IOException {
+    static boolean isMountPoint(Path directory) throws IOException {
         Path mounts = Path.of("/proc/self/mounts");
         if (Files.isReadable(mounts)) { // Linux also has bind mounts, which are on the device of their parent
             String listed = " " + directory.toRealPath().toString().replace(" ", "\\040") + " ";

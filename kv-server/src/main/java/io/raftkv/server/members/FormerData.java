@@ -106,7 +106,7 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
         return dataDir.resolve(kind.word() + "-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
     }
 
-    static void requireUnused(ServerConfig config) {
+    private static void requireUnused(ServerConfig config) {
         if (!Files.isDirectory(Bootstrap.raftDirectory(config))) {
             return;
         }

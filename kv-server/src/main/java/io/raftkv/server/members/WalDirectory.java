@@ -70,16 +70,16 @@ public final class WalDirectory {
      *
      * @throws StartRefusedException if the log cannot be moved
      */
+    @SuppressWarnings("try") // the lock is only held
     public static Disk open(ServerConfig config, String part) {
         var directory = new WalDirectory(config, part);
         Path walDir = config.walDir();
         if (walDir != null && !Files.isSymbolicLink(directory.log)) {
-            if (part.equals(FIRST)) {
-                FormerData.requireUnused(config);
-            }
-            try {
+            try (var unused = NioDisk.open(directory.log).lock()) {
                 directory.moveTo(walDir.toAbsolutePath());
-            } catch (IOException e) {
+            } catch (RuntimeException inUse) {
+                throw inUse;
+            } catch (Exception e) {
                 throw unusable(config, e);
             }
         }
@@ -88,6 +88,9 @@ public final class WalDirectory {
     }
 
     private void moveTo(Path walDir) throws IOException {
+        if (DataParts.isMountPoint(log)) {
+            throw new IOException(log + " is a mount point, so the log has its own disk without this flag");
+        }
         var parent = NioDisk.open(log.resolveSibling("."));
         if (Files.isSymbolicLink(newLink)) {
             DirectoryTree.delete(walDir.resolve(DataParts.nameOf(Files.readSymbolicLink(newLink))));
@@ -95,8 +98,12 @@ public final class WalDirectory {
         }
         Path target = walDir.resolve(prefix() + HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
         Files.createSymbolicLink(newLink, target);
-        NioDisk.open(log);
-        DataParts.copy(log, target);
+        NioDisk.open(target);
+        for (Path entry : DataParts.entries(log)) {
+            if (!entry.endsWith("LOCK")) { // closing it would release the lock
+                DataParts.copy(entry, target.resolve(DataParts.nameOf(entry)));
+            }
+        }
         Files.move(log, moved, StandardCopyOption.ATOMIC_MOVE);
         parent.forceDirectory("");
         finishMove();
@@ -104,7 +111,11 @@ public final class WalDirectory {
     }
 
     private void finishMove() throws IOException {
-        if (Files.exists(moved)) {
+        if (Files.exists(moved)
+                && Files.isSymbolicLink(newLink)
+                && Files.notExists(newLink)) { // the copy's disk is missing
+            Files.move(moved, log, StandardCopyOption.ATOMIC_MOVE);
+        } else if (Files.exists(moved) && (Files.exists(newLink) || Files.exists(log))) {
             if (Files.isSymbolicLink(newLink)) {
                 publishLink();
             }
@@ -184,7 +195,7 @@ public final class WalDirectory {
         return URLEncoder.encode(config.name(), StandardCharsets.UTF_8) + "@";
     }
 
-    private static StartRefusedException unusable(ServerConfig config, IOException cause) {
+    private static StartRefusedException unusable(ServerConfig config, Exception cause) {
         return new StartRefusedException(
                 "--wal-dir " + config.walDir() + " cannot be used: " + FileTrouble.reason(cause)
                         + "; fix that, and start the server again",

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * after a split brain or a restore, and would miss every change. Used only by the loop of {@link Watches}.
  */
 final class FutureWatches {
-    /** A watch may wait for so many revisions, as with etcd. A raise adds more within a minute. */
+    /** A watch may wait for so many revisions, as with etcd. The revisions of two recoveries differ by more if they are 20 s apart. */
     static final long MAX_LEAD = 1_000_000;
 
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /**
  * Makes a new cluster from the remaining data of a cluster that has permanently lost its majority.
  *
- * <p>A server does not store which entries are committed, and may not even have learned it. So recovery keeps all entries
+ * <p>A server may not have stored its latest commits, or even learned of them. So recovery keeps all entries
  * of one log. The new cluster may thus have writes whose outcome was unknown to their clients, and it lacks the
  * acknowledged writes that only the lost servers had.
  *
@@ -153,6 +153,10 @@ public final class RecoverCluster {
      * @throws IllegalArgumentException if there is none
      */
     public static Survivor best(List<Survivor> survivors) {
+        var withLostWrites = survivors.stream().filter(Survivor::hasLostWrites).toList();
+        if (!withLostWrites.isEmpty() && withLostWrites.size() < survivors.size()) {
+            return best(withLostWrites); // the others descend from a rolled-back disk
+        }
         var committed = survivors.stream()
                 .map(Survivor::lastCommitted)
                 .max(Comparator.comparingLong(LogPosition::index))

@@ -111,6 +111,11 @@ public final class Survivor implements AutoCloseable {
         return positionAt(state.committedIndex());
     }
 
+    /** Whether its server has stopped because the others had lost committed entries. */
+    boolean hasLostWrites() {
+        return storage.has(MarkerFile.LOST_WRITES);
+    }
+
     /** The latest configuration in the log; {@link Configuration#NONE} if it has none. */
     public Configuration configuration() {
         return state.configurations().isEmpty()

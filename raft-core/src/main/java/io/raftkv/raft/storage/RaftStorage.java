@@ -257,6 +257,11 @@ public final class RaftStorage implements AutoCloseable {
         return freeSpace;
     }
 
+    /** Whether the directory has this marker. */
+    public boolean has(MarkerFile marker) {
+        return marker.isSet(disk);
+    }
+
     /** The hint that was found at the start. */
     public CommitHint commitHint() {
         return commitHint;

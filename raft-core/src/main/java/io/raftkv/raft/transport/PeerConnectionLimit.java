@@ -55,11 +55,11 @@ final class PeerConnectionLimit extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    /** Returns the connection that must make room for this one, if any. */
+    /** Returns the connection that must make room for this one, if any. The newest quarter may still be in its handshakes. */
     private synchronized Optional<Connection> keep(Connection added) {
         Optional<Connection> surplus = kept.size() < max
                 ? Optional.empty()
-                : kept.stream().min(Comparator.comparingLong(each -> each.receivedBytes.get()));
+                : kept.stream().limit(max - max / 4).min(Comparator.comparingLong(each -> each.receivedBytes.get()));
         surplus.ifPresent(kept::remove);
         kept.add(added);
         return surplus;

@@ -75,7 +75,8 @@ final class TlsContexts {
     }
 
     /**
-     * Lets the next connection to a peer try the other protocol, if both are allowed and the peer has accepted the socket.
+     * Lets the next connection to a peer try the other protocol, if both are allowed and something listens there. The cause does not
+     * matter, because a peer that speaks the other protocol just closes the connection.
      *
      * @param used what {@link #clientFor} returned for the attempt that has failed
      * @return whether the next connection differs

@@ -6,6 +6,7 @@ import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
 import io.raftkv.server.config.InitialCluster;
 import io.raftkv.server.members.Bootstrap;
+import io.raftkv.server.members.DataParts;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.recovery.OfflineRecovery;
@@ -112,6 +113,12 @@ final class RecoverCommand implements Callable<Integer> {
         if (refusal.isPresent() && !isDryRun && backup == null) {
             throw new BackupException(
                     "nothing was written, because " + refusal.get().message(Bootstrap.ABANDON_FLAG));
+        }
+        if (directories.stream()
+                .anyMatch(directory -> DataParts.lostWrites(directory).isPresent())) {
+            out.println(
+                    "WARNING: the member with the writes that the cluster had lost takes precedence; later writes of the others are left out");
+            return;
         }
         refusal.ifPresent(
                 found -> out.println("WARNING: do not make a new cluster from this, because " + found.reason()));

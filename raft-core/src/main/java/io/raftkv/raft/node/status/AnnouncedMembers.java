@@ -70,8 +70,11 @@ public final class AnnouncedMembers {
         gauges.accept(announced);
     }
 
+    /** The transport ignores the scheme. */
     private static boolean isMoved(String known, String address) {
-        return !known.isBlank() && !address.isBlank() && !known.equals(address);
+        return !known.isBlank()
+                && !address.isBlank()
+                && !known.replace("https://", "http://").equals(address.replace("https://", "http://"));
     }
 
     /** Warns if the server was started with addresses that differ from those in the configuration. */
