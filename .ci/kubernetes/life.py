@@ -3,16 +3,16 @@
 Helm, the API server and the controllers are real, and kubelet.py runs the pods. No step calls kvctl member.
 """
 
-import base64
-import http.client
 import itertools
-import json
 import random
 import subprocess
 import sys
-import threading
 import time
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import clients
+from clients import encode
 from kubelet import NAMESPACE, Kubelet, api, tls_of, volume_of
 
 CHART = sys.argv[1]
@@ -41,12 +41,10 @@ def run(command):
 
 
 def wait_for(what, condition):
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while not (result := condition()):
-        require(not kubelet.failure, kubelet.failure)
-        require(time.monotonic() < deadline, f"waited in vain for {what}")
-        time.sleep(0.5)
-    return result
+    try:
+        return clients.wait_for(what, lambda: condition() or require(not kubelet.failure, kubelet.failure), PATIENCE_SECONDS)
+    except clients.Failure as late:
+        fail(late)
 
 
 def step(text):
@@ -56,25 +54,16 @@ def step(text):
 # Clients
 
 
-def encode(text):
-    return base64.b64encode(text.encode()).decode()
-
-
 def call(path, body, pod=None):
     """The answer of one of the members that are ready, or None."""
     ready = [pod.name for pod in kubelet.current().values() if pod.is_ready]
     if not ready:
         return None
     host = f"{pod or random.choice(ready)}.kv-peers.{NAMESPACE}.svc.cluster.local"
-    connection = http.client.HTTPSConnection(host, 2379, context=root, timeout=5)
     try:
-        connection.request("POST", f"/v3/{path}", json.dumps(body))
-        response = connection.getresponse()
-        return json.load(response) if response.status == 200 else None
-    except (OSError, http.client.HTTPException):
+        return clients.call(f"{host}:2379", f"/v3/{path}", body, root, seconds=5)
+    except clients.NO_ANSWER:
         return None
-    finally:
-        connection.close()
 
 
 class Writers:
@@ -82,24 +71,19 @@ class Writers:
         self.acknowledged = []
         self.clusters = set()
         self.times = []
-        self.is_stopped = False
-        self.threads = [threading.Thread(target=self._write, args=[name], daemon=True) for name in "ab"]
-        for thread in self.threads:
-            thread.start()
+        self.numbers = itertools.count()
+        self.stops = [clients.keep_writing(self._write, 0.1) for _ in range(2)]
 
-    def _write(self, name):
-        for number in itertools.takewhile(lambda _: not self.is_stopped, itertools.count()):
-            key = encode(f"/life/{name}/{number}")
-            if answer := call("kv/put", {"key": key, "value": key}):
-                self.clusters.add(answer["header"]["cluster_id"])
-                self.acknowledged.append(key)
-                self.times.append(time.monotonic())
-            time.sleep(0.1)
+    def _write(self):
+        key = encode(f"/life/{next(self.numbers)}")
+        if answer := call("kv/put", {"key": key, "value": key}):
+            self.clusters.add(answer["header"]["cluster_id"])
+            self.acknowledged.append(key)
+            self.times.append(time.monotonic())
 
     def stop(self):
-        self.is_stopped = True
-        for thread in self.threads:
-            thread.join()
+        for stop in self.stops:
+            stop()
 
 
 def require_keys(pod, keys):

@@ -10,7 +10,7 @@ import threading
 import time
 from pathlib import Path
 
-from lab import JOB, MONITORING, QUOTA, SPEED, Lab, background, encoded, until
+from lab import JOB, MONITORING, QUOTA, SPEED, Lab, background, encode, wait_for
 
 FAILING = {"etcdHighNumberOfFailedGRPCRequests/warning", "etcdHighNumberOfFailedGRPCRequests/critical"}
 SLOW = {"etcdGRPCRequestsSlow/critical"}
@@ -95,9 +95,9 @@ def expensive_writes(lab):
     """Each write also searches thousands of keys, a hundred times."""
     leader = lab.leader()
     for part in range(100):
-        leader.call("kv/txn", success=[{"request_put": {"key": encoded(f"many/{part}/{i}")}} for i in range(100)])
-    search = {"request_range": {"key": encoded("many/"), "range_end": encoded("many0"), "min_mod_revision": 1 << 60}}
-    with repeating(lambda: leader.call("kv/txn", success=[{"request_put": {"key": encoded("a")}}] + 100 * [search])):
+        leader.call("kv/txn", success=[{"request_put": {"key": encode(f"many/{part}/{i}")}} for i in range(100)])
+    search = {"request_range": {"key": encode("many/"), "range_end": encode("many0"), "min_mod_revision": 1 << 60}}
+    with repeating(lambda: leader.call("kv/txn", success=[{"request_put": {"key": encode("a")}}] + 100 * [search])):
         yield
     expect_line(leader, "mostly in the stage applying")
 
@@ -146,19 +146,19 @@ def full_store(lab):
             size, in_use = int(status["dbSize"]), int(status["dbSizeInUse"])
             if is_enough(size, in_use) or size > 0.97 * QUOTA:
                 return
-            leader.call("kv/put", key=encoded(f"large/{next(keys)}"), value=encoded(os.urandom(1 << 20)))
+            leader.call("kv/put", key=encode(f"large/{next(keys)}"), value=encode(os.urandom(1 << 20)))
 
     write_until(lambda size, in_use: size > 260 << 20)
     for server in lab.servers:
         server.call("maintenance/defragment")
     write_until(lambda size, in_use: in_use < 0.495 * size)
-    until(FRAGMENTED, lambda: FRAGMENTED in alerts(lab, 'ALERTS{alertstate="firing"}'), 60)
+    wait_for(FRAGMENTED, lambda: FRAGMENTED in alerts(lab, 'ALERTS{alertstate="firing"}'), 60)
     write_until(lambda size, in_use: False)
     yield
 
 
 def expect_line(server, text):
-    until(f"'{text}' in the log of {server.name}", lambda: text in server.log(), 90)
+    wait_for(f"'{text}' in the log of {server.name}", lambda: text in server.log(), 90)
 
 
 def alerts(lab, selector):
@@ -213,14 +213,14 @@ def check_calm(lab):
 
 def check_fault(lab, name):
     cause, fires, may_fire = FAULTS[name]
-    until("etcd's alerts to end", lambda: not of_etcd(alerts(lab, "ALERTS")))
+    wait_for("etcd's alerts to end", lambda: not of_etcd(alerts(lab, "ALERTS")))
     begin = time.time()
     with cause(lab):
         end = time.time() + 60 * 60 / SPEED
         while not fires <= fired_since(lab, begin - 1) and time.time() < end:
             time.sleep(1)
     if name != "full_store":
-        until("etcd's alerts to end", lambda: not of_etcd(alerts(lab, "ALERTS")))
+        wait_for("etcd's alerts to end", lambda: not of_etcd(alerts(lab, "ALERTS")))
     fired = fired_since(lab, begin)
     print(f"{name}, {time.time() - begin:.0f} s: {', '.join(sorted(fired)) or 'no alert'}", flush=True)
     return [f"{name} did not fire {alert}" for alert in fires - fired] + [

@@ -1,6 +1,5 @@
 """Three servers, their clients and a Prometheus on the loopback address."""
 
-import base64
 import http.client
 import json
 import os
@@ -8,11 +7,15 @@ import queue
 import re
 import socket
 import subprocess
+import sys
 import threading
 import time
 import urllib.parse
 import urllib.request
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from clients import encode, wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
 MONITORING = ROOT / "kv-server/distribution/helm/raft-kv/monitoring"
@@ -31,23 +34,6 @@ HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 def background(function, *arguments):
     threading.Thread(target=function, args=arguments, daemon=True).start()
-
-
-def until(what, condition, seconds=180):
-    """Returns the first true result of the condition."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        try:
-            if result := condition():
-                return result
-        except (OSError, http.client.HTTPException):
-            pass  # not listening yet
-        time.sleep(0.5)
-    raise SystemExit(f"monitoring: waited {seconds} s for {what}")
-
-
-def encoded(data):
-    return base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
 
 
 class Link:
@@ -141,7 +127,7 @@ class Server:
     def answers(self):
         if self.process.poll() is not None:
             raise SystemExit(f"monitoring: {self.name} has ended: {self.log()[-1000:]}")
-        return self.call("kv/range", key=encoded("a"))
+        return self.call("kv/range", key=encode("a"))
 
     def id(self):
         return self.call("maintenance/status")["header"]["member_id"]
@@ -179,10 +165,10 @@ class Lab:
 
     def wait_for_servers(self):
         for server in self.servers:
-            until(f"{server.name} to answer", server.answers, 600)
+            wait_for(f"{server.name} to answer", server.answers, 600)
 
     def leader(self):
-        return until("a leader", lambda: next(filter(Server.is_leader, self.servers), None))
+        return wait_for("a leader", lambda: next(filter(Server.is_leader, self.servers), None))
 
     def followers(self):
         leader = self.leader()
@@ -190,10 +176,10 @@ class Lab:
 
     def load(self, server, pause, stop):
         """Writes and reads with JSON until the event is set."""
-        key = encoded(f"load/{server.name}")
+        key = encode(f"load/{server.name}")
         while not stop.wait(pause):
             try:
-                server.call("kv/put", key=key, value=encoded("x" * 100))
+                server.call("kv/put", key=key, value=encode("x" * 100))
                 server.call("kv/range", key=key)
             except (OSError, http.client.HTTPException):
                 pass  # the servers count their failures
@@ -218,7 +204,7 @@ class Lab:
         self.spawn(
             "prometheus", "prometheus", f"--config.file={self.work}/prometheus.yaml",
             f"--storage.tsdb.path={self.work}/prometheus", f"--web.listen-address={HOST}:{PORTS}")
-        until("three targets", lambda: len(self.query("up == 1")) == 3)
+        wait_for("three targets", lambda: len(self.query("up == 1")) == 3)
 
     def ask(self, path, **parameters):
         with HTTP.open(f"http://{HOST}:{PORTS}/api/v1/{path}?{urllib.parse.urlencode(parameters)}", timeout=60) as response:

@@ -1,7 +1,6 @@
 """Real servers on this machine's loopback, the commands of an operator, and a client that records acknowledged writes."""
 
 import base64
-import http.client
 import itertools
 import json
 import os
@@ -9,21 +8,19 @@ import shutil
 import signal
 import ssl
 import subprocess
-import threading
+import sys
 import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from clients import Failure, call, encode, keep_writing, wait_for
+
 ROOT = Path(__file__).resolve().parents[2]
 KVUTL = str(ROOT / "kv-server/bin/kvutl")
 # Below the ports that Linux gives to outgoing connections, one of which could otherwise take the port of a stopped server.
 FIRST_PORT = int(os.environ.get("PORT", "26100"))
-PATIENCE_SECONDS = 300
-
-
-class Failure(Exception):
-    """The product has not done what the manual says."""
 
 
 def say(text: str) -> None:
@@ -35,22 +32,6 @@ def run(*words: object) -> str:
     if done.returncode != 0:
         raise Failure(f"{done.stdout.strip()} (exit code {done.returncode} of {' '.join(map(str, words))})")
     return done.stdout
-
-
-def wait_for(what: str, condition: Callable[[], object]) -> None:
-    deadline, last = time.monotonic() + PATIENCE_SECONDS, ""
-    while time.monotonic() < deadline:
-        try:
-            if condition():
-                return
-        except (Failure, OSError, http.client.HTTPException) as not_yet:
-            last = str(not_yet)
-        time.sleep(0.2)
-    raise Failure(f"waited in vain for {what}. {last}")
-
-
-def encode(raw: bytes) -> str:
-    return base64.b64encode(raw).decode()
 
 
 class Cluster:
@@ -133,19 +114,7 @@ class Cluster:
         return run(ROOT / "kv-client/bin/kvctl", f"--endpoints={endpoints}", "--command-timeout=2m", *(tls if self.tls else []), *words)
 
     def call(self, member: int, keyspace: str, path: str, request: object, user: str = "root") -> Any:
-        port = FIRST_PORT + member
-        connection = (http.client.HTTPSConnection("127.0.0.1", port, timeout=60, context=self.tls[user]) if self.tls
-                      else http.client.HTTPConnection("127.0.0.1", port, timeout=60))
-        try:
-            connection.request("GET" if request is None else "POST", path, None if request is None else json.dumps(request),
-                               {"raftkv-keyspace": keyspace} if keyspace else {})
-            answer = connection.getresponse()
-            text = answer.read().decode()
-        finally:
-            connection.close()
-        if answer.status != 200:
-            raise Failure(f"{path} of {keyspace or 'default'} at n{member}: {answer.status} {text}")
-        return json.loads(text)
+        return call(f"127.0.0.1:{FIRST_PORT + member}", path, request, self.tls.get(user), keyspace)
 
     def put(self, member: int, keyspace: str, key: str, value: bytes) -> None:
         self.call(member, keyspace, "/v3/kv/put", {"key": encode(key.encode()), "value": encode(value)})
@@ -165,26 +134,14 @@ class Client:
         self.cluster = cluster
         self.acknowledged: dict[str, set[str]] = {name: set() for name in keyspaces}
         self.numbers = itertools.count()
-        self.must_stop = threading.Event()
-        self.thread = threading.Thread()
+        self.stop: Callable[[], None] = lambda: None
 
     def __enter__(self) -> None:
-        self.must_stop.clear()
-        self.thread = threading.Thread(target=self.write_until_stopped, daemon=True)
-        self.thread.start()
+        names = itertools.cycle(self.acknowledged)
+        self.stop = keep_writing(lambda: self.write(next(names)), 0.02)
 
     def __exit__(self, *failure: object) -> None:
-        self.must_stop.set()
-        self.thread.join()
-
-    def write_until_stopped(self) -> None:
-        for name in itertools.cycle(self.acknowledged):
-            if self.must_stop.wait(0.02):
-                return
-            try:
-                self.write(name)
-            except (Failure, OSError, http.client.HTTPException):
-                pass  # Its outcome is unknown, so it may be missing or not.
+        self.stop()
 
     def write(self, name: str) -> bool:
         number = next(self.numbers)

@@ -1,4 +1,4 @@
-"""The procedures of the manual, one after another on one cluster with TLS, users and ten keyspaces."""
+"""The procedures that the tester's operator sequence lacks, on one cluster of processes with TLS, users and ten keyspaces."""
 
 import copy
 import os
@@ -20,8 +20,8 @@ class Procedures:
 
     def play(self, former_release: Path) -> None:
         self.set_up(former_release)
-        for procedure in [self.upgrade, self.replace, self.lose_a_disk, self.lose_the_majority_of_a_keyspace, self.shrink,
-                          self.back_up_and_restore, self.recover, self.force_new_cluster, self.fill_the_disk]:
+        for procedure in [self.upgrade, self.lose_a_disk, self.shrink,
+                          self.back_up_and_restore, self.force_new_cluster, self.fill_the_disk]:
             procedure()
             self.client.check(procedure.__name__.replace("_", " "))
 
@@ -44,13 +44,6 @@ class Procedures:
                 self.cluster.stop([member], signal.SIGTERM)
                 self.cluster.start([member])
 
-    def replace(self) -> None:
-        with self.client:
-            for member in [4, 5]:
-                self.cluster.kvctl("keyspace", "drain", f"n{member}")
-                self.cluster.kvctl("member", "ok-to-stop", f"n{member}", "--wait=5m")
-                self.rebuild_without_disk(member)
-
     def rebuild_without_disk(self, member: int) -> None:
         former = self.cluster.id_of(member)
         self.cluster.lose([member])
@@ -64,23 +57,6 @@ class Procedures:
         with self.client:
             self.rebuild_without_disk(2)
         self.restore_from_backup(only_there)
-        self.wait_until_ready()
-
-    def lose_the_majority_of_a_keyspace(self) -> None:
-        self.save()
-        self.client.check("the writes since the backup")
-        self.wait_until_ready()
-        others = sorted(self.placement()["k0"])[1:]
-        self.cluster.stop(others)
-        left = {name: machines - set(others) for name, machines in self.placement().items()}
-        for member in others:
-            shutil.rmtree(self.cluster.data(member) / "keyspaces")
-        self.cluster.start(others)
-        for name in NAMES:
-            if len(left[name]) == 1 and NAMES.index(name) % 2 == 0:
-                wait_for(f"the loss of {name}", lambda: self.cluster.kvctl("keyspace", "status", name).count("(lost)") >= 2)
-                say(self.cluster.kvctl("keyspace", "recover", name, f"--confirm={name}").splitlines()[0])
-        self.restore_from_backup([name for name in NAMES if not left[name]])
         self.wait_until_ready()
 
     def shrink(self) -> None:
@@ -98,16 +74,6 @@ class Procedures:
         for member in self.cluster.members:
             run(KVUTL, "snapshot", "restore", self.backup, *self.cluster.member_flags(member), "--bump-revision=1000000", "--mark-compacted")
         self.cluster.start(self.cluster.members)
-
-    def recover(self) -> None:
-        elsewhere = self.cut_the_power()
-        survivor, saved = self.cluster.file("disks/survivor"), self.cluster.file("recovered.backup")
-        self.cluster.data(1).rename(survivor)
-        say(run(KVUTL, "recover", survivor, f"--save={saved}"))
-        for member in self.cluster.members:
-            run(KVUTL, "snapshot", "restore", saved, *self.cluster.member_flags(member))
-        self.cluster.start(self.cluster.members)
-        self.restore_from_backup(elsewhere, "--replicas=1")
 
     def force_new_cluster(self) -> None:
         elsewhere = self.cut_the_power()

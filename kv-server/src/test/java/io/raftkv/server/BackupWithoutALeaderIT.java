@@ -26,11 +26,11 @@ class BackupWithoutALeaderIT {
     @TempDir
     Path directory;
 
-    private OperatedCluster cluster;
+    private TestServers cluster;
 
     @BeforeEach
     void crashAfterEnablingUsers() throws IOException {
-        cluster = new OperatedCluster(directory, 3);
+        cluster = new TestServers(directory, 3);
         cluster.start(1, 2, 3);
         cluster.kvctl(1, "keyspace add events").ok();
         await().until(() -> cluster.kvctl(1, "keyspace list").text().contains("events, ready"));
@@ -99,7 +99,7 @@ class BackupWithoutALeaderIT {
                 "save",
                 file.toString()));
 
-        assertThat(OperatedCluster.kvutl("snapshot status " + file + " -w json").ok())
+        assertThat(TestServers.kvutl("snapshot status " + file + " -w json").ok())
                 .contains("\"totalKey\":1");
     }
 }

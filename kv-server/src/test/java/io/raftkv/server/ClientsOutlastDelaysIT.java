@@ -32,7 +32,7 @@ class ClientsOutlastDelaysIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void everyMemberRenewsLeasesWhileNoneApplies(boolean withUsers) {
-        try (var cluster = new OperatedCluster(directory, 3)) {
+        try (var cluster = new TestServers(directory, 3)) {
             cluster.start(1, 2, 3);
             if (withUsers) {
                 cluster.kvctl(1, "user add root:p").ok();
@@ -74,7 +74,7 @@ class ClientsOutlastDelaysIT {
 
     @Test
     void onlyAWatchThatRequiresALeaderIsToldThatThereIsNone() {
-        try (var cluster = new OperatedCluster(directory, 3)) {
+        try (var cluster = new TestServers(directory, 3)) {
             cluster.start(1, 2, 3);
             await().until(() ->
                     cluster.kvctl(1, "keyspace add solo --replicas=1").code() == 0);

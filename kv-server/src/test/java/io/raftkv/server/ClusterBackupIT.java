@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +38,7 @@ class ClusterBackupIT {
 
     @Test
     void backupHasEveryKeyspaceAndNeedsOnlyTheRootOfDefault() throws IOException {
-        try (var cluster = new OperatedCluster(directory.resolve("former"), 3)) {
+        try (var cluster = new TestServers(directory.resolve("former"), 3)) {
             cluster.start(1, 2, 3);
             cluster.kvctl(1, "keyspace add events --rate=5000").ok();
             for (String name : List.of("solo1", "solo2")) { // at least one of them is not on n1
@@ -64,7 +64,7 @@ class ClusterBackupIT {
         }
         assertThat(kvutl("snapshot status " + backup).ok()).contains("solo2: current");
 
-        try (var cluster = new OperatedCluster(directory.resolve("restored"), 3)) {
+        try (var cluster = new TestServers(directory.resolve("restored"), 3)) {
             for (int member = 1; member <= 3; member++) {
                 kvutl(restore(cluster, member)).ok();
             }
@@ -101,7 +101,7 @@ class ClusterBackupIT {
 
     @Test
     void damagedOrMixedBackupsAreRefusedAndChangeNothing() throws IOException {
-        try (var cluster = new OperatedCluster(directory.resolve("former"), 1)) {
+        try (var cluster = new TestServers(directory.resolve("former"), 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add events --replicas=1").ok();
             fill(cluster, "events", "p");
@@ -121,7 +121,7 @@ class ClusterBackupIT {
                             .failed())
                     .contains("is not a backup");
         }
-        var cluster = new OperatedCluster(directory.resolve("restored"), 1);
+        var cluster = new TestServers(directory.resolve("restored"), 1);
         byte[] saved = Files.readAllBytes(backup.resolve("events.db"));
         Files.write(backup.resolve("events.db"), Arrays.copyOf(saved, saved.length - 32));
         assertThat(kvutl("snapshot status " + backup).failed()).contains("events.db has no SHA-256 digest");
@@ -135,7 +135,7 @@ class ClusterBackupIT {
 
     @Test
     void savingUnderTheNameOfALinkKeepsTheBackupThatItPointsTo() throws IOException {
-        try (var cluster = new OperatedCluster(directory.resolve("former"), 1)) {
+        try (var cluster = new TestServers(directory.resolve("former"), 1)) {
             cluster.start(1);
             cluster.kvctl(1, "snapshot save --all-keyspaces " + backup).ok();
             Path latest = Files.createSymbolicLink(directory.resolve("latest"), backup);
@@ -149,7 +149,7 @@ class ClusterBackupIT {
 
     @Test
     void snapshotComesFromAMemberThatIsCurrent() {
-        try (var cluster = new OperatedCluster(directory, 3)) {
+        try (var cluster = new TestServers(directory, 3)) {
             cluster.start(1, 2, 3);
             cluster.kvctl(1, "put before 1").ok();
             cluster.stop(1);
@@ -173,8 +173,8 @@ class ClusterBackupIT {
 
     @Test
     void endpointsOfTwoClustersAreRefusedAlsoIfOneRequiresUsers() {
-        try (var one = new OperatedCluster(directory.resolve("one"), 1);
-                var other = new OperatedCluster(directory.resolve("other"), 1)) {
+        try (var one = new TestServers(directory.resolve("one"), 1);
+                var other = new TestServers(directory.resolve("other"), 1)) {
             one.start(1);
             other.start(1);
             String both = "--endpoints=" + one.endpoint(1) + "," + other.endpoint(1);
@@ -188,13 +188,13 @@ class ClusterBackupIT {
         }
     }
 
-    private String restore(OperatedCluster cluster, int member) {
+    private String restore(TestServers cluster, int member) {
         return "snapshot restore " + backup + " --name=n" + member + " --data-dir=" + cluster.data(member)
                 + " --initial-advertise-peer-urls=" + cluster.peerUrl(member) + " --initial-cluster="
                 + cluster.initialCluster();
     }
 
-    private static void fill(OperatedCluster cluster, String keyspace, String password) {
+    private static void fill(TestServers cluster, String keyspace, String password) {
         try (var client = cluster.client(1, keyspace)) {
             client.put("key", "earlier");
             client.put(Put.of("key", keyspace)
@@ -205,7 +205,7 @@ class ClusterBackupIT {
         }
     }
 
-    private static void assertFilled(OperatedCluster cluster, String keyspace, String value, String password) {
+    private static void assertFilled(TestServers cluster, String keyspace, String value, String password) {
         String there = "--keyspace=" + keyspace + " --user=root:" + password;
         assertThat(cluster.kvctl(1, there + " get key --print-value-only").ok()).isEqualTo(value + "\n");
         assertThat(cluster.kvctl(1, there + " get key --print-value-only --rev=2")

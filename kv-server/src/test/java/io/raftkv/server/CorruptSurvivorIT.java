@@ -37,7 +37,7 @@ class CorruptSurvivorIT {
     /** The first replica has the alarm, and the last two are lost. Returns what the command has printed. */
     private static String recover(Path directory, int replicas) throws IOException {
         int[] lost = {replicas - 1, replicas};
-        try (var cluster = new OperatedCluster(directory, replicas)) {
+        try (var cluster = new TestServers(directory, replicas)) {
             cluster.start(IntStream.rangeClosed(1, replicas).toArray());
             cluster.kvctl(1, "keyspace add events --replicas=" + replicas).ok();
             awaitList(cluster, "events, ready");
@@ -60,7 +60,7 @@ class CorruptSurvivorIT {
         }
     }
 
-    private static void awaitList(OperatedCluster cluster, String text) {
+    private static void awaitList(TestServers cluster, String text) {
         await().until(() -> cluster.kvctl(1, "keyspace list").text().contains(text));
     }
 

@@ -54,7 +54,7 @@ class DiagnoseTest {
 
     @Test
     void aMemberIsAskedAtItsOwnUrlEvenIfItSharesTheGivenOne() {
-        try (var cluster = new OperatedCluster(copy, 2)) {
+        try (var cluster = new TestServers(copy, 2)) {
             String urls = "http://" + cluster.endpoint(2) + ",http://" + cluster.endpoint(1);
             var second = CompletableFuture.runAsync(
                     () -> cluster.startWith(2, "--advertise-client-urls=" + urls), Thread::startVirtualThread);
@@ -68,7 +68,7 @@ class DiagnoseTest {
 
     @Test
     void anAlarmOfAKeyspaceIsFoundIfOnlyItsLogHasIt(@TempDir Path killed) throws IOException {
-        try (var cluster = new OperatedCluster(copy, 1)) {
+        try (var cluster = new TestServers(copy, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add events --replicas=1 --quota=1000B").ok();
             String put = "--keyspace=events put key " + "x".repeat(2_000);
@@ -81,7 +81,7 @@ class DiagnoseTest {
 
     @Test
     void aChosenKeyspaceIsReadAndDoesNotStandInForTheCluster() {
-        try (var cluster = new OperatedCluster(copy, 2)) {
+        try (var cluster = new TestServers(copy, 2)) {
             cluster.start(1, 2);
             cluster.kvctl(1, "keyspace add events --replicas=2").ok();
 

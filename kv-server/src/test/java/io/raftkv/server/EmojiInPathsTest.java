@@ -16,7 +16,7 @@ class EmojiInPathsTest {
     void serverKeyspacesAndBackupsWorkBelowADirectoryWithAnEmoji(@TempDir Path temporary) throws IOException {
         Path directory = Files.createDirectory(temporary.resolve("📚"));
         Path backup = directory.resolve("backup");
-        try (var cluster = new OperatedCluster(directory, 1)) {
+        try (var cluster = new TestServers(directory, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "put greeting hello").ok();
             cluster.kvctl(1, "snapshot save " + backup).ok();
@@ -25,10 +25,10 @@ class EmojiInPathsTest {
             assertThat(cluster.kvctl(1, "--keyspace=events get greeting").ok()).contains("hello");
             cluster.stop(1);
 
-            assertThat(OperatedCluster.kvutl("diagnose --data-dir=" + cluster.data(1))
+            assertThat(TestServers.kvutl("diagnose --data-dir=" + cluster.data(1))
                             .ok())
                     .contains("is intact");
-            OperatedCluster.kvutl("snapshot restore " + backup + " --data-dir=" + directory.resolve("restored"))
+            TestServers.kvutl("snapshot restore " + backup + " --data-dir=" + directory.resolve("restored"))
                     .ok();
         }
     }

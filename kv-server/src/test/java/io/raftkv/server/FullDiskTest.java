@@ -83,7 +83,7 @@ class FullDiskTest {
     void keyspaceFreesItsSpaceBesideANeighborThatIsLargerThanTheFreeSpace() throws Exception {
         assertThat(run("mount", "-o", "remount,size=" + 4 * DISK_BYTES, directory.toString()))
                 .isZero();
-        try (var cluster = new OperatedCluster(directory, 1)) {
+        try (var cluster = new TestServers(directory, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add small --replicas=1").ok();
             cluster.kvctl(1, "keyspace add large --replicas=1").ok();
@@ -116,7 +116,7 @@ class FullDiskTest {
     void clientsCanMakeRoomWhenOnlyTheLeaderHasAny(String keyspace, @TempDir Path large) throws Exception {
         assertThat(run("mount", "-o", "remount,size=" + 3 * DISK_BYTES, directory.toString()))
                 .isZero();
-        try (var cluster = new OperatedCluster(directory, 3)) {
+        try (var cluster = new TestServers(directory, 3)) {
             Files.createSymbolicLink(cluster.data(1), large);
             cluster.start(1, 2, 3);
             cluster.kvctl(1, "keyspace add events").ok();
@@ -140,7 +140,7 @@ class FullDiskTest {
     void compactionThatCannotFreeItsSpaceSaysThatItHasHappened(String keyspace) throws Exception {
         assertThat(run("mount", "-o", "remount,size=" + 3 * DISK_BYTES, directory.toString()))
                 .isZero();
-        try (var cluster = new OperatedCluster(directory, 1)) {
+        try (var cluster = new TestServers(directory, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add events --replicas=1").ok();
             try (var client = cluster.client(1, keyspace)) {
@@ -217,7 +217,7 @@ class FullDiskTest {
                 .toList();
         assertThat(run("mount", "-o", "remount,size=" + 2 * DISK_BYTES, directory.toString()))
                 .isZero();
-        try (var cluster = new OperatedCluster(directory, 1);
+        try (var cluster = new TestServers(directory, 1);
                 var client = cluster.client(1, "default")) {
             cluster.startWith(1, "--wal-dir=" + large);
             var value = new byte[VALUE_BYTES];

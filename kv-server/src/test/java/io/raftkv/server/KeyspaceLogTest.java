@@ -30,7 +30,7 @@ class KeyspaceLogTest {
         Level former = logger.getLevel();
         logger.setLevel(Level.INFO);
         logger.addAppender(appender);
-        try (var cluster = new OperatedCluster(directory, 1)) {
+        try (var cluster = new TestServers(directory, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add logged --replicas=1").ok();
         } finally {

@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,11 +25,11 @@ class LastCopyIT {
     @TempDir
     Path directory;
 
-    private OperatedCluster cluster;
+    private TestServers cluster;
 
     @BeforeEach
     void startWithOneReplicaOnN3() {
-        cluster = new OperatedCluster(directory, 3);
+        cluster = new TestServers(directory, 3);
         cluster.start(1, 2, 3);
         cluster.kvctl(1, "keyspace add events").ok();
         if (!cluster.kvctl(1, "keyspace add solo --replicas=1").ok().contains("serves on n3")) {
@@ -190,7 +190,7 @@ class LastCopyIT {
         assertThat(cluster.server(member).failure().toCompletableFuture()).isNotDone();
     }
 
-    private OperatedCluster.Said remove(int member) {
+    private TestServers.Said remove(int member) {
         return cluster.kvctl(
                 1, "member remove " + cluster.server(member).identity().hexMemberId());
     }

@@ -22,7 +22,7 @@ class LeaseTimeIT {
 
     @Test
     void restartedMemberPromisesNoMoreTimeThanTheOthers(@TempDir Path directory) {
-        try (var cluster = new OperatedCluster(directory, 3).withPeerTls()) {
+        try (var cluster = new TestServers(directory, 3).withPeerTls()) {
             cluster.start(1, 2, 3);
             await().until(() ->
                     cluster.kvctl(1, "keyspace add events --replicas=3").code() == 0);
@@ -52,14 +52,14 @@ class LeaseTimeIT {
         }
     }
 
-    private static long grant(OperatedCluster cluster, String keyspace) {
+    private static long grant(TestServers cluster, String keyspace) {
         try (var client = cluster.client(1, keyspace)) {
             return await().ignoreExceptionsInstanceOf(KvException.class)
                     .until(() -> client.leases().grant(TTL).id(), id -> true);
         }
     }
 
-    private static Duration mostLeft(OperatedCluster cluster, String keyspace, long lease, int... members) {
+    private static Duration mostLeft(TestServers cluster, String keyspace, long lease, int... members) {
         return IntStream.of(members)
                 .mapToObj(member -> {
                     try (var client = cluster.client(member, keyspace)) {

@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -43,11 +43,11 @@ class LostMajorityIT {
     @TempDir
     Path directory;
 
-    private OperatedCluster cluster;
+    private TestServers cluster;
 
     @BeforeAll
     static void writeAndCutThePower() throws IOException {
-        try (var former = new OperatedCluster(images.resolve("former"), 3)) {
+        try (var former = new TestServers(images.resolve("former"), 3)) {
             former.start(1, 2, 3);
             formerCluster = former.server(1).identity().clusterId();
             former.kvctl(1, "keyspace add events --quota=1GiB").ok();
@@ -76,7 +76,7 @@ class LostMajorityIT {
 
     @BeforeEach
     void prepare() {
-        cluster = new OperatedCluster(directory, 3);
+        cluster = new TestServers(directory, 3);
     }
 
     @AfterEach
@@ -337,7 +337,7 @@ class LostMajorityIT {
     }
 
     private static void copySurvivor(Path target) throws IOException {
-        new OperatedCluster(images, 1).copyWhileRunning(1, target);
+        new TestServers(images, 1).copyWhileRunning(1, target);
     }
 
     private static Map<Path, String> contentOf(Path directory) throws IOException {

@@ -113,7 +113,7 @@ class PeerTlsTest {
                 "--peer-crl-file=" + list,
                 revoked);
 
-        try (var cluster = new OperatedCluster(directory, 1).withPeerTls()) {
+        try (var cluster = new TestServers(directory, 1).withPeerTls()) {
             var url = List.of(Url.parse("peer", cluster.peerUrl(1)));
             var files = List.of(
                     "--peer-cert-file=" + member.certificate(),
@@ -145,7 +145,7 @@ class PeerTlsTest {
 
     @Test
     void callsAreForwardedAtEachStageOfASwitchToTls() {
-        try (var cluster = new OperatedCluster(directory, 2)) {
+        try (var cluster = new TestServers(directory, 2)) {
             cluster.start(1, 2);
             cluster.kvctl(1, "keyspace add a --replicas=1").ok();
             cluster.kvctl(1, "keyspace add b --replicas=1").ok();

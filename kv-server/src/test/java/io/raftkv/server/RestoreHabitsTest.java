@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,11 +23,11 @@ class RestoreHabitsTest {
     @TempDir
     Path directory;
 
-    private OperatedCluster cluster;
+    private TestServers cluster;
 
     @BeforeEach
     void save() {
-        cluster = new OperatedCluster(directory, 1);
+        cluster = new TestServers(directory, 1);
         cluster.start(1);
         cluster.kvctl(1, "put a kept").ok();
         cluster.kvctl(1, "snapshot save " + directory.resolve("backup")).ok();
@@ -42,7 +42,9 @@ class RestoreHabitsTest {
     void directoryThatHasNeverRunTakesTheNameAndUrlOfItsServer() throws IOException {
         restore("");
 
-        assertThat(cluster.kvctl(1, "--limit 1 --print-value-only get a").ok()).isEqualTo("kept\n");
+        assertThat(cluster.kvctl(1, "--limit 1 --print-value-only -w simple get a")
+                        .ok())
+                .isEqualTo("kept\n");
         await().untilAsserted(
                         () -> assertThat(cluster.kvctl(1, "member list").ok()).contains("n1, " + cluster.peerUrl(1)));
         cluster.stop(1);

@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +27,7 @@ class RolledBackDiskIT {
     @ParameterizedTest
     @ValueSource(strings = {"default", "events"})
     void memberThatCrashedWithTheWritesKeepsThemAndSaysSo(String keyspace) throws Exception {
-        try (var cluster = new OperatedCluster(directory, 3)) {
+        try (var cluster = new TestServers(directory, 3)) {
             cluster.start(1, 2, 3);
             cluster.kvctl(1, "keyspace add events").ok();
             cluster.kvctl(1, "member ok-to-stop --wait=60s n3").ok();
@@ -59,7 +59,8 @@ class RolledBackDiskIT {
             assertThatThrownBy(() -> cluster.startWith(1)).hasMessageContaining(EVIDENCE);
             assertThat(kvutl("diagnose --data-dir=" + cluster.data(1)).failed()).contains(EVIDENCE);
             Path kept = Files.move(cluster.data(1), directory.resolve("kept"));
-            kvutl("recover " + kept + " --data-dir=" + cluster.data(1)).ok();
+            kvutl("recover " + cluster.data(2) + " " + kept + " --data-dir=" + cluster.data(1))
+                    .ok();
             cluster.start(1);
             assertThat(cluster.kvctl(1, "--keyspace=" + keyspace + " get --prefix ack")
                             .ok())
@@ -67,7 +68,7 @@ class RolledBackDiskIT {
         }
     }
 
-    private static void put(OperatedCluster cluster, int member, String keyspace, String key) {
+    private static void put(TestServers cluster, int member, String keyspace, String key) {
         await().untilAsserted(() -> cluster.kvctl(member, "--keyspace=" + keyspace + " put " + key + " value")
                 .ok());
     }

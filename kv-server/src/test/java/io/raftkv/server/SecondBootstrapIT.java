@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,12 +28,12 @@ class SecondBootstrapIT {
     @TempDir
     Path directory;
 
-    private OperatedCluster cluster;
+    private TestServers cluster;
     private String survivor;
 
     @BeforeEach
     void bootstrapTwice() throws IOException {
-        cluster = new OperatedCluster(directory, 3);
+        cluster = new TestServers(directory, 3);
         cluster.start(1, 2, 3);
         survivor = cluster.server(1).identity().hexMemberId();
         cluster.kvctl(1, "keyspace add events").ok();

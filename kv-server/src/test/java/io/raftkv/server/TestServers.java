@@ -1,5 +1,6 @@
 package io.raftkv.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Endpoint;
@@ -7,9 +8,11 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.common.FreePorts;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.raft.transport.PeerTlsPolicy;
+import io.raftkv.server.backup.command.Kvutl;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
@@ -20,22 +23,38 @@ import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.LogLevel;
 import io.raftkv.server.config.RequestLimits;
 import io.raftkv.server.config.RequestLogs;
+import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.ServerTimers;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Servers in this JVM that are, or become, members of one cluster. For use by one thread. */
+/** Servers in this JVM that are, or become, members of one cluster, and the commands of their operator. */
 final class TestServers implements AutoCloseable {
 
     private static final ServerTimers TIMERS =
@@ -52,12 +71,33 @@ final class TestServers implements AutoCloseable {
         }
     }
 
+    /** The exit code of a command, and all that it has printed. */
+    record Said(int code, String text) {
+        String ok() {
+            assertThat(code).as(text).isZero();
+            return text;
+        }
+
+        String failed() {
+            assertThat(code).as(text).isNotZero();
+            return text;
+        }
+    }
+
     private final Path directory;
     private final PeerSecurity security;
     private final RequestLimits limits;
     private ServerConfig.Maintenance maintenance = ServerConfig.Maintenance.DEFAULTS;
     private String token = "tests";
-    private final Map<String, KvServer> running = new LinkedHashMap<>();
+    private final Map<String, KvServer> running = new ConcurrentHashMap<>();
+    private final List<Place> numbered = new ArrayList<>();
+    private boolean hasPeerTls;
+
+    /** With members that are numbered from 1. */
+    TestServers(Path directory, int size) {
+        this(directory);
+        IntStream.rangeClosed(1, size).forEach(member -> numbered.add(place("n" + member)));
+    }
 
     TestServers(Path directory) {
         this(directory, new PeerSecurity.Plaintext());
@@ -138,7 +178,7 @@ final class TestServers implements AutoCloseable {
 
     /** Forms a cluster, and waits until all members know the leader and all names are known. */
     void form(List<Place> places) {
-        startTogether(places).forEach((place, server) -> running.put(place.name(), server));
+        together(places.stream().map(place -> () -> start(place, ClusterStart.NEW, places)));
         try (var client = client(places)) {
             await().ignoreExceptionsInstanceOf(KvException.class)
                     .until(() -> client.memberList().members().stream()
@@ -147,16 +187,15 @@ final class TestServers implements AutoCloseable {
     }
 
     /** Starts all servers at the same time, because at their first start founders wait for each other. */
-    private Map<Place, KvServer> startTogether(List<Place> places) {
-        var starts = new LinkedHashMap<Place, CompletableFuture<KvServer>>();
-        places.forEach(place -> starts.put(place, startLater(place, ClusterStart.NEW, places)));
-        var servers = new LinkedHashMap<Place, KvServer>();
+    private static void together(Stream<Runnable> starts) {
         try {
-            starts.forEach((place, start) -> servers.put(place, joinInterruptibly(start)));
+            starts.map(start -> CompletableFuture.runAsync(
+                            start, Thread.ofPlatform().daemon()::start))
+                    .toList()
+                    .forEach(TestServers::joinInterruptibly);
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof StartRefusedException refused ? refused : failed;
         }
-        return servers;
     }
 
     /** Like {@link CompletableFuture#join}, which would ignore the end of a test's time limit. */
@@ -225,8 +264,117 @@ final class TestServers implements AutoCloseable {
                 .orElseThrow();
     }
 
+    // Numbered members, which start from flags.
+
+    /** Its members will use TLS between each other. */
+    TestServers withPeerTls() {
+        hasPeerTls = true;
+        return this;
+    }
+
+    Path data(int member) {
+        return directory.resolve("n" + member);
+    }
+
+    String endpoint(int member) {
+        return numbered.get(member - 1).clientUrl().authority();
+    }
+
+    String peerUrl(int member) {
+        return (hasPeerTls ? "https" : "http") + "://"
+                + numbered.get(member - 1).peerUrl().authority();
+    }
+
+    String initialCluster() {
+        return IntStream.rangeClosed(1, numbered.size())
+                .mapToObj(each -> "n" + each + "=" + peerUrl(each))
+                .collect(Collectors.joining(","));
+    }
+
+    KvServer server(int member) {
+        return running.get("n" + member);
+    }
+
+    void start(int... members) {
+        together(IntStream.of(members).mapToObj(member -> () -> startWith(member)));
+    }
+
+    void startWith(int member, String... moreFlags) {
+        var flags = new ArrayList<>(List.of(
+                "--name=n" + member,
+                "--data-dir=" + data(member),
+                "--listen-client-urls=http://" + endpoint(member),
+                "--advertise-client-urls=http://" + endpoint(member),
+                "--listen-peer-urls=" + peerUrl(member),
+                "--initial-advertise-peer-urls=" + peerUrl(member),
+                "--initial-cluster=" + initialCluster(),
+                "--peer-auto-tls=" + hasPeerTls,
+                "--bcrypt-cost=4"));
+        flags.addAll(List.of(moreFlags));
+        running.put(
+                "n" + member,
+                KvServer.start(
+                        ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                                .orElseThrow(),
+                        PatientClock.SHARED));
+    }
+
+    void stop(int... members) {
+        IntStream.of(members)
+                .parallel()
+                .mapToObj(member -> running.remove("n" + member))
+                .filter(Objects::nonNull)
+                .forEach(KvServer::close);
+    }
+
+    /** What a power cut would leave of an idle server: a complete log, and a store as of its last flush. */
+    void copyWhileRunning(int member, Path target) throws IOException {
+        try (var files = Files.walk(data(member))) {
+            for (Path file : files.toList()) {
+                Path copy = target.resolve(data(member).relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
+        }
+    }
+
+    KvClient client(int member, String keyspace) {
+        return new KvClient(KvClientConfig.of(endpoint(member))
+                .dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .withKeyspace(keyspace)
+                .credentials("root", "p"));
+    }
+
+    /** Runs a line of words at one member. */
+    Said kvctl(int member, String line) {
+        var words = new ArrayList<>(List.of("--endpoints=" + endpoint(member), "--command-timeout=60s"));
+        words.addAll(List.of(line.split(" ", -1)));
+        var run = KvctlRun.of(words);
+        return new Said(
+                run.code(), run.out().stream().map(each -> each + "\n").collect(Collectors.joining()) + run.err());
+    }
+
+    static Said kvutl(String line) {
+        var bytes = new ByteArrayOutputStream();
+        var output = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        int code = Kvutl.run(line.split(" ", -1), output, output);
+        return new Said(code, bytes.toString(StandardCharsets.UTF_8));
+    }
+
+    String page(int member, String path) throws IOException, InterruptedException {
+        try (var http = HttpClient.newHttpClient()) {
+            var answer = http.send(
+                    HttpRequest.newBuilder(URI.create("http://" + endpoint(member) + path))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            return answer.statusCode() + " " + answer.body();
+        }
+    }
+
     @Override
     public void close() {
-        running.values().forEach(KvServer::close);
+        running.values().parallelStream().forEach(KvServer::close);
+        running.clear();
     }
 }

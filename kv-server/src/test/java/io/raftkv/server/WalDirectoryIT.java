@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import static io.raftkv.server.OperatedCluster.kvutl;
+import static io.raftkv.server.TestServers.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,13 +22,13 @@ class WalDirectoryIT {
     @TempDir
     Path directory;
 
-    private OperatedCluster cluster;
+    private TestServers cluster;
     private Path wal;
 
     @BeforeEach
     void moveTheLogsOfAMemberThatHasCrashed() throws IOException {
         wal = directory.resolve("wal");
-        cluster = new OperatedCluster(directory, 1);
+        cluster = new TestServers(directory, 1);
         cluster.start(1);
         cluster.kvctl(1, "keyspace add events --replicas=1").ok();
         cluster.kvctl(1, "put a first").ok();
@@ -90,7 +90,7 @@ class WalDirectoryIT {
 
     @Test
     void memberWhoseLogDiskIsLostIsRebuilt() throws IOException {
-        try (var three = new OperatedCluster(directory.resolve("three"), 3)) {
+        try (var three = new TestServers(directory.resolve("three"), 3)) {
             String flag = "--wal-dir=" + directory.resolve("lost");
             three.start(1, 2);
             three.startWith(3, flag);
