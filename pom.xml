@@ -546,6 +546,7 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>testkit/src/main/java/**/*.java</include>
+                <include>selftest/src/main/java/**/*.java</include>
                 <include>course/src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
               </includes>

@@ -123,6 +123,9 @@
         <directory>course/src/main/resources</directory>
       </resource>
       <resource>
+        <directory>selftest/src/main/resources</directory>
+      </resource>
+      <resource>
         <!-- What "jepsen-lite init" writes. -->
         <directory>examples/systems/etcd</directory>
         <targetPath>io/raftkv/jepsen/command/init</targetPath>
@@ -155,7 +158,7 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The lessons are not the tester, but were released in its jar. -->
+            <!-- The lessons and the self-tests are not the tester, but were released in its jar. -->
             <id>source-roots</id>
             <goals>
               <goal>add-source</goal>
@@ -163,6 +166,7 @@
             <configuration>
               <sources>
                 <source>course/src/main/java</source>
+                <source>selftest/src/main/java</source>
               </sources>
             </configuration>
           </execution>

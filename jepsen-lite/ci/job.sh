@@ -92,17 +92,19 @@ install_packages() {
 
 run_test() {
   set -- "--report=$job_report" "--seed=${JEPSEN_SEED:-${GITHUB_RUN_NUMBER:-${CI_PIPELINE_IID:-1}}00001}"
-  job_within=${JEPSEN_NODE:+2m}
+  job_within=${JEPSEN_NODE:+2m} job_plan=${JEPSEN_SYSTEM:+${JEPSEN_NEMESIS:+--require-plan}}
   while read -r job_argument; do
     case $job_argument in
       '') continue ;;
-      --within* | --schedule* | --runs*) job_within='' ;;
+      --within* | --schedule* | --runs*) job_within='' job_plan='' ;;
+      --require-plan) job_plan='' ;;
     esac
     set -- "$@" "$job_argument"
   done <<END
 ${JEPSEN_ARGUMENTS:-}
 END
   job_within=${JEPSEN_WITHIN:-$job_within}
+  [ -n "$job_within" ] || set -- ${job_plan:+"$job_plan"} "$@"
   "$job_files/jepsen-lite/bin/jepsen-lite" run ${JEPSEN_SYSTEM:+"--system=$JEPSEN_SYSTEM"} ${JEPSEN_NODE:+"--node=$JEPSEN_NODE"} \
     ${JEPSEN_WORKLOAD:+"--workload=$JEPSEN_WORKLOAD"} ${JEPSEN_NEMESIS:+"--nemesis=$JEPSEN_NEMESIS"} \
     ${job_within:+"--within=$job_within"} "$@"

@@ -244,6 +244,9 @@
         <include>jepsen-lite/examples/systems/ratis/src</include>
         <include>jepsen-lite/examples/systems/ratis/src/Registers.java</include>
         <include>jepsen-lite/examples/systems/ratis/system.yaml</include>
+        <include>jepsen-lite/examples/systems/nats</include>
+        <include>jepsen-lite/examples/systems/nats/client.py</include>
+        <include>jepsen-lite/examples/systems/nats/system.yaml</include>
         <include>jepsen-lite/examples/systems/redis</include>
         <include>jepsen-lite/examples/systems/redis/client.py</include>
         <include>jepsen-lite/examples/systems/redis/system.yaml</include>

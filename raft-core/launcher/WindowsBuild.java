@@ -47,7 +47,7 @@ final class WindowsBuild {
         var sources = new ArrayList<>(
                 List.of("pom.xml", "raft-core/explorer/src/main/web", "raft-core/src/test/java/io/raftkv/raft/core"));
         for (String module : modules) {
-            for (String part : List.of("/pom.xml", "/src/main", "/testkit/src/main", "/course/src/main")) {
+            for (String part : List.of("/pom.xml", "/src/main", "/testkit/src/main", "/course/src/main", "/selftest/src/main")) {
                 sources.add(module + part);
             }
         }

@@ -84,6 +84,7 @@ raftkv_is_outdated() (
     [ -d "$raftkv_root/$module/src/main" ] || exit
     set -- "$@" "$raftkv_root/$module/pom.xml" "$raftkv_root/$module/src/main"
     set -- "$@" "$raftkv_root/$module/testkit/src/main" "$raftkv_root/$module/course/src/main" # further source roots, if it has them
+    set -- "$@" "$raftkv_root/$module/selftest/src/main"
     case $module in
       raft-core) set -- "$@" "$raftkv_root/raft-core/explorer/src/main/web" ;; # its jar contains the explorer's page
       raft-core/exercises) # and theirs these tests, pages and node libraries

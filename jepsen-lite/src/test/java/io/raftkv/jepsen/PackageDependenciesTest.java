@@ -77,6 +77,14 @@ class PackageDependenciesTest {
             .resideInAnyPackage(packages("etcd", "sim", "sequence", "selftest"));
 
     @ArchTest
+    static final ArchRule testerWorksWithoutTheSelfTests = noClasses()
+            .that()
+            .resideOutsideOfPackages(packages("sequence", "selftest"))
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(packages("sequence", "selftest"));
+
+    @ArchTest
     static final ArchRule packagesFormNoCycle =
             slices().matching("io.raftkv.jepsen.(**)").should().beFreeOfCycles();
 

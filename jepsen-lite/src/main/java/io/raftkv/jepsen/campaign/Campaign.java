@@ -8,6 +8,8 @@ import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessTrial;
 import io.raftkv.jepsen.process.RealRuns;
+import io.raftkv.jepsen.real.ControlRun;
+import io.raftkv.jepsen.real.RealRun;
 import io.raftkv.jepsen.report.CiReport;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Plan;
@@ -226,7 +228,11 @@ public final class Campaign {
     /** Runs and records a test. In a search or a sequence, a violation that the machine may have caused needs a second run. */
     private TestResult perform(Worlds worlds, Plan plan) {
         FinishedRun run = runOnce(worlds, plan);
-        if ((isSearch || run.isSequence()) && (run.result().isViolated() || hasHung(run))) {
+        if (run.world() instanceof RealRun real) {
+            run = run.result(ControlRun.confirm(
+                    real, run.result(), control -> runOnce(worlds, control).result(), report.err()::println));
+        }
+        if ((isSearch || run.world().needsConfirmation()) && (run.result().isViolated() || hasHung(run))) {
             run = confirmed(worlds, run);
         } else if (isKeptAsWarning(run)) {
             report.keepWarning(run).ifPresent(this::note);
@@ -275,7 +281,9 @@ public final class Campaign {
                 .skip(1)
                 .filter(second -> !second.result().isGood())
                 .forEach(second -> note(report.keepIncident(second)));
-        String kind = first.isSequence() ? " of a sequence" : realRuns == null ? "" : " with real processes";
+        String kind = first.world().needsConfirmation()
+                ? " of a " + first.world().name()
+                : realRuns == null ? "" : " with real processes";
         tally.addIncident("seed " + result.spec().seed() + kind + ": " + first.reason());
         return first.result(result);
     }
@@ -312,6 +320,10 @@ public final class Campaign {
         if (isPrinted(run)) {
             report.print(run, isSearch);
             nextLine = elapsed().plus(BETWEEN_LINES);
+        } else if (!run.isSimulated() && !tally.hasManyWarnings()) {
+            run.warnings()
+                    .forEach(warning ->
+                            report.err().println("seed " + result.spec().seed() + ": " + warning));
         }
         if (!isSearch || !run.isSimulated() || result.isViolated()) { // a search has thousands of simulated runs
             ci.add(result, run.seconds(), report.again(run.world()));
@@ -349,7 +361,7 @@ public final class Campaign {
             report.out().printf(Locale.ROOT, "found after %.1f s%n", seconds);
         }
         report.conclude(run);
-        if (options.shrinks() && !run.isSequence()) { // a sequence ends at the step that fails
+        if (options.shrinks() && run.world().canBeShrunk()) {
             String smallest = Shrinking.of(run, found.worlds(), report);
             report.out().println(smallest);
             ci.addNote(smallest);
@@ -373,6 +385,8 @@ public final class Campaign {
                 || !(verdict instanceof Verdict.Valid)
                 || !coverage.untriedFaults().isEmpty()) {
             report.out().println(verdict.conclusion() + ": " + verdict.explanation());
+        } else {
+            tally.caveats().forEach(caveat -> report.err().println("note: " + caveat));
         }
         ci.conclude(verdict);
         return verdict.conclusion();

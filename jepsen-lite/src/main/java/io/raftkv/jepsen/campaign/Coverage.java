@@ -7,6 +7,7 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The plan of a campaign: the faults, workloads, operations and checks that it owes, and which of them have had a measured effect.
@@ -63,6 +65,8 @@ public final class Coverage {
     /** The items that have missed too often for chance. */
     private final Set<Item> failing = new HashSet<>();
 
+    private final Map<String, Integer> runsLeftForVariants = new HashMap<>();
+
     private Coverage(List<String> faults, boolean retries) {
         this.faults = List.copyOf(faults);
         this.retries = retries;
@@ -98,8 +102,8 @@ public final class Coverage {
         int misses = run.isReal() ? UNDECIDED_RUNS : RANDOM_MISSES;
         Nemeses.names(spec.nemesis()).stream()
                 .filter(faults::contains)
-                .forEach(name ->
-                        attempt(Kind.FAULTS, name, wasChecked && run.tookEffect(name), retries ? 1 : RANDOM_MISSES));
+                .forEach(name -> addFault(
+                        name, wasChecked && run.tookEffect(name), run.world().variants(name)));
         attempt(Kind.WORKLOADS, spec.workload(), wasChecked, misses);
         for (Finding finding : run.result().findings()) {
             if (!finding.check().equals(FinishedRun.TEST)) {
@@ -110,7 +114,7 @@ public final class Coverage {
                         !run.isReal() && rareChecks.contains(finding.check()) ? 1 : misses);
             }
         }
-        if (run.isReal() && !run.isSequence() && owed.containsKey(new Item(Kind.CHECKS, REAL_PROCESSES))) {
+        if (run.hasProcesses() && owed.containsKey(new Item(Kind.CHECKS, REAL_PROCESSES))) {
             attempt(Kind.CHECKS, REAL_PROCESSES, wasChecked, 1);
         }
         if (spec.program() == null) { // the runs of programs and systems are good only with all their operations
@@ -124,6 +128,28 @@ public final class Coverage {
         }
     }
 
+    private void addFault(String name, boolean hadEffect, Map<String, Boolean> variants) {
+        attempt(Kind.FAULTS, name, hadEffect, retries ? 1 : RANDOM_MISSES);
+        if (!variants.isEmpty()) {
+            // A temporary file that the latest run did not have cannot be owed.
+            owed.keySet().removeIf(item -> isVariantOf(name, item));
+            variants.forEach((variant, wasChosen) ->
+                    attempt(Kind.FAULTS, name + " of " + variant, hadEffect && wasChosen, Integer.MAX_VALUE));
+            runsLeftForVariants.putIfAbsent(name, MAX_ATTEMPTS * variants.size());
+        }
+        runsLeftForVariants.computeIfPresent(name, (same, left) -> left - 1);
+    }
+
+    private static boolean isVariantOf(String fault, Item item) {
+        return item.kind() == Kind.FAULTS && item.name().startsWith(fault + " of ");
+    }
+
+    private boolean owesVariant(String fault) {
+        return done.contains(new Item(Kind.FAULTS, fault))
+                && runsLeftForVariants.getOrDefault(fault, 0) > 0
+                && owed.keySet().stream().anyMatch(item -> isVariantOf(fault, item));
+    }
+
     private void attempt(Kind kind, String name, boolean hadEffect, int maxMisses) {
         var item = new Item(kind, name);
         if (hadEffect) {
@@ -134,9 +160,12 @@ public final class Coverage {
         }
     }
 
-    /** The kinds of faults that no run has had yet. */
-    public List<String> untriedFaults() {
-        return faultsWith(attempts -> attempts == 0);
+    /** The kinds of faults that no run has had yet, followed by those with untried variants. */
+    public synchronized List<String> untriedFaults() {
+        return Stream.concat(
+                        faultsWith(attempts -> attempts == 0).stream(),
+                        faults.stream().filter(this::owesVariant))
+                .toList();
     }
 
     /** A kind of fault that has had no effect so far, and has attempts left. */

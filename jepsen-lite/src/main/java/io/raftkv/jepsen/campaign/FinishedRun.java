@@ -42,8 +42,9 @@ record FinishedRun(World world, TestResult result, double seconds) {
         return !(world instanceof ReplayableWorld);
     }
 
-    boolean isSequence() {
-        return !result.spec().sequence().isEmpty();
+    /** Whether it is a run of real processes under the faults of its plan. */
+    boolean hasProcesses() {
+        return isReal() && world.canBeShrunk();
     }
 
     boolean isSimulated() {

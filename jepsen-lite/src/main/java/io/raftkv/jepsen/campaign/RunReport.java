@@ -214,7 +214,7 @@ public record RunReport(
         if (directory != null) {
             World world = run.world();
             TestResult result = run.result();
-            if (run.isReal() && !run.isSequence()) {
+            if (run.hasProcesses()) {
                 copyServerLogs(directory.resolve(LOGS));
             }
             var traces = new ServerTraces(directory.resolve(LOGS));

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.nemesis.SystemNemeses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Counts the runs of a campaign, and has the rule for when a campaign without a violation is good. Thread-safe. */
 final class Tally {
@@ -35,7 +36,7 @@ final class Tally {
     synchronized void add(FinishedRun run) {
         coverage.add(run);
         runs++;
-        sequences += run.isSequence() ? 1 : 0;
+        sequences += run.isReal() && !run.hasProcesses() ? 1 : 0;
         hasAvailabilityClaim |= run.availability().isPresent();
         hasLostEachServer |= run.availability().isPresent() && run.tookEffect(SystemNemeses.ROLLING_OUTAGE);
         lacksPowerLoss = lacksPowerLoss && !run.isSimulated() && !run.hasSurvivedPowerLoss();
@@ -96,15 +97,24 @@ final class Tally {
                         ? ""
                         : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())
                 + (warned == 0 ? "" : "; " + warned + " with warnings")
-                + (hasAvailabilityClaim && !hasLostEachServer
-                        ? "; writes-resume-within was not tested for the loss of each server"
-                        : "")
-                + (lacksPowerLoss && good > 0 ? "; durability under power loss was not tested" : "")
+                + caveats().stream().map(caveat -> "; " + caveat).collect(Collectors.joining())
                 + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
                 + (untried.isEmpty() ? "" : "; left untried: " + untried)
                 + (good == 0 && incidents.isEmpty() ? "; " + lastDoubt : "");
         return isGood
                 ? new Verdict.Valid(text + (untried.isEmpty() ? "; the plan is complete" : ""))
                 : new Verdict.Unknown(text);
+    }
+
+    /** What a good verdict does not cover. */
+    synchronized List<String> caveats() {
+        var caveats = new ArrayList<String>();
+        if (hasAvailabilityClaim && !hasLostEachServer) {
+            caveats.add("writes-resume-within was not tested for the loss of each server");
+        }
+        if (lacksPowerLoss && good > 0) {
+            caveats.add("durability under power loss was not tested");
+        }
+        return caveats;
     }
 }

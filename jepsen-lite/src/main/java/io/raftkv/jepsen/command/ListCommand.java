@@ -1,11 +1,11 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
-import io.raftkv.jepsen.nemesis.SystemNemeses;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
-import io.raftkv.jepsen.selftest.SelfTest;
-import io.raftkv.jepsen.sequence.worker.SequenceKind;
+import io.raftkv.jepsen.run.Extension;
 import io.raftkv.jepsen.workload.Workloads;
 import picocli.CommandLine.Command;
 
@@ -29,17 +29,15 @@ final class ListCommand extends Subcommand {
         Nemeses.ofProcesses().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out().println();
         out().println("Other nemeses for --system:");
-        SystemNemeses.ALL.forEach(nemesis -> print(nemesis.name(), nemesis.description()));
+        NemesisCatalog.nemeses(kind ->
+                        kind.modes().contains(Mode.SYSTEM) && !Nemeses.all().contains(kind.nemesis()))
+                .forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out().println();
         out().println("Checks of this project's server that only some runs have (select them with --checks):");
-        for (SelfTest test : SelfTest.values()) {
-            print(test.toString(), test.description());
-        }
+        Extension.installed().checks().forEach(check -> print(check.name(), check.description()));
         out().println();
         out().println("Sequences against this project's real servers (select them with --sequence):");
-        for (SequenceKind kind : SequenceKind.values()) {
-            print(kind.toString(), kind.description());
-        }
+        Extension.installed().sequences().forEach(this::print);
         out().println();
         out().println("Workloads for programs (--node):");
         NodeWorkloads.descriptions().forEach(this::print);

@@ -16,13 +16,12 @@ import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.report.CiReport;
 import io.raftkv.jepsen.run.Draw;
+import io.raftkv.jepsen.run.Extension;
+import io.raftkv.jepsen.run.Extension.Occasion;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.selftest.SelfTest;
-import io.raftkv.jepsen.sequence.worker.SequenceKind;
-import io.raftkv.jepsen.sequence.worker.Worker;
 import io.raftkv.jepsen.system.SystemDescription;
 import io.raftkv.jepsen.system.SystemFile;
 import io.raftkv.jepsen.system.SystemWorld;
@@ -143,7 +142,7 @@ final class RunCommand extends Subcommand {
     @Option(
             names = "--require-plan",
             description =
-                    "the verdict is unknown if a search ends before it has tried everything. With --world process and without --within, search until it has")
+                    "the verdict is unknown if a search ends before it has tried everything. With --system or --world process, and without --within, search until it has")
     private boolean requiresPlan;
 
     @Option(
@@ -160,6 +159,8 @@ final class RunCommand extends Subcommand {
             description =
                     "run only sequences of these kinds: random steps against real servers in virtual time; see list")
     private List<String> sequences = List.of();
+
+    private final Extension extension = Extension.installed();
 
     /** Where runs of etcd-like servers leave their output; null to discard it. */
     private @Nullable Path serverLogs;
@@ -220,7 +221,7 @@ final class RunCommand extends Subcommand {
             return test(program);
         }
         for (String name : checks) {
-            if (validated(() -> SelfTest.named(name)).needsProcesses() != world.equals(PROCESSES)) {
+            if ((validated(() -> extension.check(name)).occasion() == Occasion.PROCESSES) != world.equals(PROCESSES)) {
                 throw badUsage("--checks " + name + ": not with --world " + world);
             }
         }
@@ -255,22 +256,32 @@ final class RunCommand extends Subcommand {
         if (within != null && isGiven("--runs")) {
             throw badUsage("--within and --runs both say when to stop; omit one of them");
         }
-        var kinds = validated(() -> sequences.stream().map(SequenceKind::named).toList());
-        LongFunction<TestSpec> tests = seed -> SequenceKind.inTurn(kinds, flags.seed(), seed - flags.seed());
+        var turns = validated(() -> extension.sequencesInTurn(sequences, flags.seed()));
+        LongFunction<TestSpec> tests = seed -> turns.apply(seed - flags.seed());
         Campaign campaign = searchOf(
-                "raftkv", flags.seed(), within, Coverage.ofRandom(List.of()).workloads(workloadsOf(kinds)));
-        try (var worker = new Worker(List.of())) {
+                "raftkv", flags.seed(), within, Coverage.ofRandom(List.of()).workloads(workloadsOf(sequences)));
+        try (var worker = extension.newSequenceRunner().orElseThrow()) {
             return within == null
                     ? campaign.runEach(
                             worker::open,
                             seed -> Plan.of(tests.apply(seed)),
-                            Math.clamp((long) runs * kinds.size(), 1, Integer.MAX_VALUE))
+                            Math.clamp((long) runs * sequences.size(), 1, Integer.MAX_VALUE))
                     : campaign.search(worker::open, tests, 1);
         }
     }
 
-    private static List<String> workloadsOf(List<SequenceKind> kinds) {
-        return kinds.stream().map(kind -> kind.test(1).workload()).toList();
+    private List<String> findingsOf(Occasion occasion) {
+        return extension.checks().stream()
+                .filter(check -> check.occasion() == occasion)
+                .map(Extension.Check::finding)
+                .toList();
+    }
+
+    private List<String> workloadsOf(List<String> kinds) {
+        return kinds.stream()
+                .map(kind ->
+                        extension.sequencesInTurn(List.of(kind), 1).apply(0).workload())
+                .toList();
     }
 
     /** Runs a test for successive seeds until one is not good. */
@@ -355,6 +366,7 @@ final class RunCommand extends Subcommand {
             throw badUsage("--within chooses random faults for each run; omit it, or --schedule and --runs");
         }
         boolean isSearch = within != null
+                || (requiresPlan && flags.schedule() == null && !isGiven("--runs"))
                 || Stream.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit")
                         .noneMatch(this::isGiven);
         boolean choosesFaults = !isGiven("--nemesis") && flags.schedule() == null;
@@ -444,18 +456,15 @@ final class RunCommand extends Subcommand {
         }
         Coverage plan = Coverage.ofRandom(draw.kinds())
                 .workloads(draw.workloads())
-                .checks(Stream.of(SelfTest.values())
-                        .filter(SelfTest::isPeriodic)
-                        .map(SelfTest::check)
-                        .toList());
+                .checks(findingsOf(Occasion.SOME_SIMULATIONS));
         Duration time = within == null ? USUAL_SEARCH : within;
         Campaign campaign = searchOf(title, flags.seed(), time, plan);
         campaign.announce("plan: random tests of raft-kv for " + time.toSeconds()
                 + " s, or until one finds a violation; --within sets the time");
         campaign.announce("  simulation: whole clusters under random faults, with a simulated network, disk and clock");
-        try (var worker = new Worker(List.of())) {
-            if (NARROWING.stream().noneMatch(this::isGiven)) {
-                plan.workloads(workloadsOf(SequenceKind.ROUND));
+        try (var worker = extension.newSequenceRunner().orElse(null)) {
+            if (worker != null && NARROWING.stream().noneMatch(this::isGiven)) {
+                plan.workloads(workloadsOf(extension.sequencesOfSearch()));
                 addSequences(campaign, worker);
             }
             // Add runs with real processes, unless the user has chosen something that may be impossible with them.
@@ -465,13 +474,13 @@ final class RunCommand extends Subcommand {
                 campaign.announce(
                         "  real processes: the same tests with servers on loopback, if the search lasts a minute or more");
                 campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
-                plan.checks(draw.workloads().contains("store") ? List.of(SelfTest.OPERATOR.check()) : List.of());
+                plan.checks(draw.workloads().contains("store") ? findingsOf(Occasion.PROCESSES) : List.of());
             }
             return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(checks), CORES);
         }
     }
 
-    private void addSequences(Campaign campaign, Worker worker) {
+    private void addSequences(Campaign campaign, Extension.SequenceRunner worker) {
         String obstacle = worker.prepare();
         if (!obstacle.isEmpty()) {
             campaign.announce("this search tests less, because " + obstacle);
@@ -480,9 +489,10 @@ final class RunCommand extends Subcommand {
         campaign.announce(
                 "  sequences: random steps of clients and operators, such as a restore, against real servers in virtual time");
         // Most kinds need two seeds for their variants. A single thread must also simulate meanwhile.
-        int turnsWithoutPause = CORES == 1 ? 0 : 2 * SequenceKind.ROUND.size();
+        int turnsWithoutPause =
+                CORES == 1 ? 0 : 2 * extension.sequencesOfSearch().size();
         campaign.interleave(
-                turn -> SequenceKind.inTurn(SequenceKind.ROUND, flags.seed(), turn),
+                extension.sequencesInTurn(extension.sequencesOfSearch(), flags.seed()),
                 turnsWithoutPause,
                 quiet(worker::open));
     }

@@ -2,10 +2,10 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.report.ReplayableWorld;
+import io.raftkv.jepsen.run.Extension;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.RunFile;
 import io.raftkv.jepsen.run.SavedRun;
-import io.raftkv.jepsen.selftest.SelfTest;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class SavedRuns {
                             + ", where runs cannot be repeated exactly; the index.html of its report has the command for a similar run");
         }
         try {
-            saved.plan().spec().checks().forEach(SelfTest::named);
+            saved.plan().spec().checks().forEach(Extension.installed()::check);
             if (saved.plan().spec().program() != null) {
                 NodeWorld.check(saved.plan());
             }

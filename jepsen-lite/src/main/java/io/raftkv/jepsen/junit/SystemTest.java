@@ -3,6 +3,7 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.real.ControlRun;
 import io.raftkv.jepsen.real.RealRun;
 import io.raftkv.jepsen.real.Reproduction;
 import io.raftkv.jepsen.report.RunDirectory;
@@ -94,11 +95,14 @@ public final class SystemTest {
      * @throws HarnessException if the test cannot be carried out, for example because the servers do not start
      */
     public TestResult run() {
-        RealRun world = SystemWorld.of(system, null, connector, LOG::warn).open(Plan.of(spec), LOG::info);
-        TestResult result = Runner.run(world);
+        var worlds = SystemWorld.of(system, null, connector, LOG::warn);
+        RealRun world = worlds.open(Plan.of(spec), LOG::info);
+        TestResult result = ControlRun.confirm(
+                world, Runner.run(world), control -> Runner.run(worlds.open(control, LOG::info)), LOG::info);
         if (result.isGood()) {
             result.findings().stream()
-                    .filter(finding -> finding.check().equals(SystemWorld.ANSWERS))
+                    .filter(finding -> finding.check().equals(SystemWorld.ANSWERS)
+                            || finding.verdict().explanation().startsWith("warning: "))
                     .forEach(finding -> LOG.warn("{}", finding.verdict().explanation()));
             return result;
         }

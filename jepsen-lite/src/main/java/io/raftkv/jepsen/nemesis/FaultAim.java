@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.nemesis;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.NemesisKind.Pool;
+import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
@@ -8,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Aims the random faults of a simulated test so that each kind takes effect. Some kinds need a working cluster, which fast faults
@@ -29,44 +30,17 @@ public record FaultAim(List<String> kinds) {
 
     private static final Duration BETWEEN_KINDS = Duration.ofMillis(200);
 
-    /** The kinds that need a working cluster. Those that leave it working come first. */
-    private static final List<String> NEED_SERVICE = List.of(
-            "compact",
-            "no-space",
-            "defragment",
-            "overload",
-            "membership",
-            "membership-many",
-            "transfer-leader",
-            "disk-torn-write",
-            "disk-corrupt",
-            "primaries",
-            "short-reigns");
-
-    /** Together with other faults, these may keep clients from ever getting an answer. */
-    private static final Set<String> STOP_ALL = Set.of("kill-all", "power-loss-all", "rolling-restart");
-
-    /** The smallest cluster in which a kind of fault can take effect. */
+    /** The smallest cluster that a search draws for a kind of fault. It never insists on more than three servers. */
     public static int fewestServers(String kind) {
-        return switch (kind) {
-            case "majorities-ring", "bridge", "disk-corrupt", "membership-many" -> 3;
-            case "slow-link",
-                    "late-messages",
-                    "backlog",
-                    "lossy-link",
-                    "reorder",
-                    "duplicate",
-                    "throttle",
-                    "short-reigns" -> 2;
-            default -> Nemeses.canAffect(kind, 1) ? 1 : 2;
-        };
+        return Math.min(
+                3, NemesisCatalog.find(kind).map(NemesisKind::minServers).orElse(1));
     }
 
     /** The fewest clients with which every fault of clients finds one, and a learner has a client of its own. */
     public int fewestClients(int nodes) {
         return Math.max(
                 kinds.contains(LEARNER) ? nodes + 1 : 1,
-                kinds.stream().anyMatch(kind -> kind.startsWith("client-")) ? Nemeses.CLIENTS : 1);
+                kinds.stream().anyMatch(kind -> kind.startsWith("client-")) ? Episodes.CLIENTS : 1);
     }
 
     /** The number of servers among which a nemesis chooses, if the cluster begins with {@code nodes}. */
@@ -77,8 +51,8 @@ public record FaultAim(List<String> kinds) {
     /** The length of the warm-up; zero if the faults may begin before the first election. */
     public Duration warmUp() {
         boolean isNeeded = kinds.contains(LEARNER)
-                || !Collections.disjoint(kinds, NEED_SERVICE)
-                || (kinds.size() > 1 && !Collections.disjoint(kinds, STOP_ALL));
+                || !Collections.disjoint(kinds, NemesisCatalog.namesIn(Pool.WARM_UP))
+                || (kinds.size() > 1 && kinds.stream().anyMatch(kind -> NemesisCatalog.has(kind, Trait.STOPS_ALL)));
         return isNeeded ? WARM_UP : Duration.ZERO;
     }
 
@@ -90,7 +64,10 @@ public record FaultAim(List<String> kinds) {
         var steps = new ArrayList<>(random.steps());
         Step first = steps.getFirst();
         steps.set(0, new Step(first.at(), first.nemesis(), first.phase(), possible(first.fault(), servers)));
-        int turn = NEED_SERVICE.stream().filter(kinds::contains).toList().indexOf(first.nemesis());
+        int turn = NemesisCatalog.namesIn(Pool.WARM_UP).stream()
+                .filter(kinds::contains)
+                .toList()
+                .indexOf(first.nemesis());
         return new Schedule(steps)
                 .laterBy(
                         turn < 0

@@ -3,7 +3,6 @@ package io.raftkv.jepsen.nemesis;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultSchedule;
-import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.Arrays;
@@ -111,41 +110,15 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
 
     /** Whether the fault leaves no trace if it is healed at once. A crash, for example, does. */
     boolean needsTime() {
-        return fault instanceof Fault.Partition
-                || fault instanceof Fault.Flapping
-                || fault instanceof Fault.Links
-                || fault instanceof Fault.OneLink
-                || fault instanceof Fault.ClientLinks
-                || fault instanceof Fault.Pause
-                || fault instanceof Fault.ClockDrift
-                || fault instanceof Fault.ClockFreeze
-                || fault instanceof Fault.DiskSlow;
+        return FaultTraits.of(fault).effect() == FaultTraits.Effect.OVER_TIME;
     }
 
     /** Whether the nemesis counts as tested if this step hits a server. It must be a start, and not of size 0. */
     public boolean canStrike() {
         // A partition says nothing about a learner that was never added.
         return phase == Phase.START
-                && !changesNothing()
+                && !FaultTraits.of(fault).changesNothing()
                 && (!nemesis.equals(Learner.NAME) || fault instanceof Fault.Members);
-    }
-
-    private boolean changesNothing() {
-        return switch (fault) {
-            case Fault.ClockJump jump -> jump.by().isZero();
-            case Fault.ClockStrobe strobe -> strobe.by().isZero();
-            case Fault.ClockDrift drift -> drift.partsPerMillion() == 0;
-            case Fault.DiskSlow slow -> slow.perForce().isZero();
-            case Fault.Links(var conditions) -> areGood(conditions);
-            case Fault.OneLink(var link, var conditions) -> link.from() == link.to() || areGood(conditions);
-            case Fault.ClientLinks links -> links.delay().isZero() && links.lossPercent() == 0;
-            default -> false;
-        };
-    }
-
-    private static boolean areGood(LinkConditions conditions) {
-        return conditions.maxDelay().compareTo(LinkConditions.GOOD.maxDelay()) <= 0
-                && conditions.equals(LinkConditions.GOOD.withDelays(conditions.minDelay(), conditions.maxDelay()));
     }
 
     /** The same step; a partition keeps only these servers. */

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.nemesis;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
 import io.raftkv.jepsen.nemesis.RecurringNemesis.Episode;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;
@@ -8,6 +9,7 @@ import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
@@ -23,30 +25,6 @@ public final class SystemNemeses {
     /** The prefix of the faults that the file of a system defines. */
     public static final String CUSTOM = "custom:";
 
-    /** The nemeses that stop a server only to damage its files. */
-    public static final List<String> DAMAGING = List.of("disk-corrupt", DISK_TRUNCATE);
-
-    /** All but the custom ones. */
-    public static final List<Nemesis> ALL = List.of(
-            new RecurringNemesis(
-                    GRACEFUL_STOP,
-                    "a server is asked to stop, and restarted later",
-                    (random, victims) ->
-                            Episode.of(Step.actionAt(victims.oneOrLeaders()), Step.actionAt(Target.Group.ALL))),
-            new WholeRun(
-                    ROLLING_UPGRADE,
-                    "one server after the other is restarted with the command of upgrade",
-                    (nodes, length) -> List.of(new Step(
-                            length.dividedBy(5), ROLLING_UPGRADE, Step.Phase.START, Step.actionAt(Target.Group.ALL)))),
-            new RecurringNemesis(DISK_TRUNCATE, "a file of a stopped server loses its end", (random, victims) -> {
-                Target server = victims.one();
-                return new Episode(
-                        List.of(new Fault.Kill(server), Step.actionAt(server)),
-                        List.of(new Fault.Restart(Target.Group.ALL)));
-            }),
-            new WholeRun(
-                    ROLLING_OUTAGE, "each server in turn is killed, and then each is cut off", SystemNemeses::outages));
-
     /** A nemesis whose steps depend only on the number of servers and the length of the run, and not on the interval of faults. */
     public record WholeRun(String name, String description, BiFunction<Integer, Duration, List<Step>> steps)
             implements Nemesis {
@@ -60,9 +38,9 @@ public final class SystemNemeses {
 
     /** Whether this is the name of such a nemesis, and its steps may be actions. */
     public static boolean has(String name) {
-        return name.startsWith(CUSTOM)
-                || (!name.equals(ROLLING_OUTAGE)
-                        && ALL.stream().anyMatch(nemesis -> nemesis.name().equals(name)));
+        return NemesisCatalog.find(name)
+                .filter(kind -> kind.modes().equals(Set.of(Mode.SYSTEM)))
+                .isPresent();
     }
 
     static Nemesis custom(String name) {
@@ -77,7 +55,7 @@ public final class SystemNemeses {
         return outage.multipliedBy(4L * nodes);
     }
 
-    private static List<Step> outages(int nodes, Duration length) {
+    static List<Step> outages(int nodes, Duration length) {
         Duration outage = length.dividedBy(4L * nodes);
         var steps = new ArrayList<Step>();
         for (int turn = 0; turn < 2 * nodes; turn++) {

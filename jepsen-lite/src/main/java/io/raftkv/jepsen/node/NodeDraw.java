@@ -2,6 +2,8 @@ package io.raftkv.jepsen.node;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Family;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Latency;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -94,7 +96,7 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
     private static List<List<String>> groups(int nodes, NodeProgram program) {
         var groups = new ArrayList<>(nodes > 1 ? NodeFaults.OF_NETWORK : List.of(List.of("pause")));
         if (!program.isInMemory()) {
-            groups.add(NodeFaults.OF_KILLS);
+            groups.add(NemesisCatalog.names(kind -> kind.family() == Family.KILL));
         }
         return groups;
     }

@@ -39,8 +39,6 @@ final class NodeFaults implements Cluster {
             List.of("slow-link", "late-messages", "reorder", "lossy-link", "pause"),
             List.of("duplicate"));
 
-    static final List<String> OF_KILLS = List.of("kill", "restart", "rolling-restart", "kill-all");
-
     /** The last LATELY × nodes messages decide which node counts as the leader. */
     private static final int LATELY = 16;
 

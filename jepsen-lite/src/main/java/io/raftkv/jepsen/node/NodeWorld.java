@@ -2,6 +2,8 @@ package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.report.ReplayableWorld;
@@ -10,7 +12,6 @@ import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -63,11 +64,7 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
 
     /** The names of the faults that programs can get. */
     public static List<String> nemeses() {
-        var names = new ArrayList<>(List.of(Nemeses.ANY_PARTITION));
-        NodeFaults.OF_NETWORK.forEach(names::addAll);
-        names.addAll(NodeFaults.OF_KILLS);
-        names.addAll(Nemeses.POWER_LOSSES);
-        return List.copyOf(names);
+        return NemesisCatalog.names(kind -> kind.modes().contains(Mode.NODE));
     }
 
     /**

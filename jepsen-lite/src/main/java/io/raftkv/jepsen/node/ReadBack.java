@@ -77,26 +77,31 @@ public record ReadBack(NodeWorkload workload, Verdict model, Optional<Verdict> d
     /** Whether something is wrong, but may only mean that replicas have not caught up yet. */
     public boolean mayHeal() {
         return model instanceof Verdict.Invalid violation
-                ? workload.mayHeal(violation)
+                ? workload.mayHeal(violation) || hasDurabilityViolation(DurabilityChecker.LOST)
                 : durability.filter(Verdict.Invalid.class::isInstance).isPresent();
+    }
+
+    private boolean hasDurabilityViolation(String kind) {
+        return durability.orElse(null) instanceof Verdict.Invalid wrong
+                && wrong.kinds().contains(kind);
     }
 
     public boolean isGood() {
         return model instanceof Verdict.Valid && durability.stream().allMatch(Verdict.Valid.class::isInstance);
     }
 
-    /** The finding about durability. After a violation of the model, replicas get no time to catch up, so a lag proves nothing. */
+    /** The finding about durability. After a violation of the model, the tester waits only for a write that no server shows, so a lag proves nothing. */
     public Optional<Finding> finding(Duration limit) {
         return durability
-                .filter(verdict -> mayHeal()
-                        || !(verdict instanceof Verdict.Invalid wrong
-                                && wrong.kinds().contains(DurabilityChecker.LAGGING)))
+                .filter(verdict -> mayHeal() || !hasDurabilityViolation(DurabilityChecker.LAGGING))
                 .map(verdict -> new Finding(DurabilityChecker.NAME, withLimit(verdict, limit)));
     }
 
     /** Adds to a violation how long the tester has waited for it to heal, if it has. */
     public Verdict withLimit(Verdict verdict, Duration limit) {
-        return mayHeal() && verdict instanceof Verdict.Invalid(var text, var kinds, var events)
+        boolean isFinal =
+                verdict.equals(model) && model instanceof Verdict.Invalid violation && !workload.mayHeal(violation);
+        return mayHeal() && !isFinal && verdict instanceof Verdict.Invalid(var text, var kinds, var events)
                 ? new Verdict.Invalid(
                         text + "\n  the final reads were repeated up to the limit of " + limit.toSeconds() + " s",
                         kinds,

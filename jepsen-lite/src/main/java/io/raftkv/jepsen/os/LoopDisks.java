@@ -12,15 +12,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives servers disks that can lose power or be full: each is ext4 on a loop device, in a sparse file. The kernel decides what
+ * Gives servers disks that can lose power, stall or be full: each is ext4 on a loop device, in a sparse file. The kernel decides what
  * survives, so a correct server cannot be accused by a wrong imitation. Needs root or sudo on Linux. Thread-safe.
  */
 public final class LoopDisks {
@@ -56,7 +58,7 @@ public final class LoopDisks {
                 return "loop devices need more programs: install " + missing;
             }
             try (var temp = TempDirectory.open()) {
-                mount(List.of("trial"), temp).request("cut trial");
+                mount(List.of("trial"), temp).cutPower(temp.path().resolve("trial"));
                 return "";
             } catch (HarnessException refused) {
                 return "loop devices need root or sudo without a password, and in a container --privileged ("
@@ -73,7 +75,12 @@ public final class LoopDisks {
     /** The bytes that were left on each full disk. */
     private final Map<Path, Long> full = new HashMap<>();
 
-    private String failure = "";
+    private final Map<Path, DiskStall> stalls = new HashMap<>();
+
+    /** Guards the conversation with the script. Stalls need no other lock, because its holder may be waiting for their disk. */
+    private final Object requests = new Object();
+
+    private volatile String failure = "";
 
     private LoopDisks(@Nullable Process script) {
         this.script = script;
@@ -93,7 +100,7 @@ public final class LoopDisks {
     }
 
     private static boolean needsDisk(Fault fault) {
-        return fault instanceof Fault.PowerLoss || fault instanceof Fault.DiskFull;
+        return fault instanceof Fault.PowerLoss || fault instanceof Fault.DiskFull || fault instanceof Fault.DiskSlow;
     }
 
     /** As {@link #mount} if the schedule needs disks and they are available, and otherwise {@link #NONE}. */
@@ -124,6 +131,7 @@ public final class LoopDisks {
                 .process();
         temp.atEnd(() -> Shell.endInput(script));
         var mounted = new LoopDisks(script);
+        temp.atEnd(mounted::endStalls);
         try {
             mounted.awaitAnswer();
             for (String name : names) {
@@ -146,22 +154,79 @@ public final class LoopDisks {
         }
     }
 
-    /**
-     * Discards what is not durable on a disk. Its server must be dead, so that it cannot react to errors of the disk.
-     *
-     * @return whether the server has ever written to this disk, and a write without fsync was really lost
-     */
-    public synchronized boolean cutPower(Path disk) {
-        boolean isUsed = filesOf(disk).changed().stream().anyMatch(file -> !file.endsWith(FILLER));
-        Path canary = disk.resolve(CANARY);
-        boolean hasCanary = tryToWrite(canary);
-        request("cut " + disk.getFileName());
-        boolean isLost = hasCanary && canary.toFile().length() == 0;
-        TempDirectory.delete(canary);
-        if (full.containsKey(disk)) {
-            fill(disk, full.get(disk)); // what was lost has left free space
+    /** Makes a deletion by the tester durable, but not the content of any file. */
+    public synchronized void syncNames(Path disk) {
+        if (disks.containsKey(disk)) {
+            Shell.run("sync", disk.toString());
         }
-        return isUsed && isLost;
+    }
+
+    /** Cuts the power of a disk whose server is dead already, and returns whether that took effect. */
+    public boolean cutPower(Path disk) {
+        return !cutPower(List.of(disk), () -> {}, () -> {}).isEmpty();
+    }
+
+    /**
+     * Holds back all writes to some disks, and then discards what is not durable on them, even if its fsync has begun.
+     *
+     * @param whileHeld must send SIGKILL to their servers, so that they cannot react to errors of the disk, but must not wait
+     * @param awaitExit waits until the servers are gone
+     * @return the disks to which a server has ever written, and on which a write without fsync was really lost
+     */
+    public synchronized List<Path> cutPower(List<Path> some, Runnable whileHeld, Runnable awaitExit) {
+        var stalled = new HashMap<>(stalls);
+        stalled.keySet().retainAll(some);
+        some.forEach(this::endStall);
+        var hit = new ArrayList<>(some);
+        hit.removeIf(disk -> !isUsed(disk) || !tryToWrite(disk.resolve(CANARY)));
+        String names = some.stream().map(disk -> " " + disk.getFileName()).collect(Collectors.joining());
+        request("freeze" + names);
+        try {
+            whileHeld.run();
+        } finally {
+            request("cut" + names);
+        }
+        awaitExit.run();
+        for (Path disk : some) {
+            request("remount " + disk.getFileName());
+            if (disk.resolve(CANARY).toFile().length() > 0) {
+                hit.remove(disk);
+            }
+            TempDirectory.delete(disk.resolve(CANARY));
+            if (full.containsKey(disk)) {
+                fill(disk, full.get(disk)); // what was lost has left free space
+            }
+        }
+        stalled.forEach((disk, stall) -> stall(disk, stall.length()));
+        return hit;
+    }
+
+    private boolean isUsed(Path disk) {
+        return filesOf(disk).changed().stream().anyMatch(file -> !file.endsWith(FILLER));
+    }
+
+    /** Holds back the writes to a disk for this long, again and again until {@link #free}. Returns whether its server has written to it. */
+    public synchronized boolean stall(Path disk, Duration length) {
+        endStall(disk);
+        boolean isUsed = isUsed(disk);
+        stalls.put(
+                disk,
+                DiskStall.begin(
+                        length,
+                        () -> request("freeze " + disk.getFileName()),
+                        () -> request("thaw " + disk.getFileName())));
+        return isUsed;
+    }
+
+    /** Ends a {@link #stall}, if there is one, and returns its length. */
+    public synchronized Optional<Duration> endStall(Path disk) {
+        var stall = Optional.ofNullable(stalls.remove(disk));
+        stall.ifPresent(DiskStall::end);
+        return stall.map(DiskStall::length);
+    }
+
+    private synchronized void endStalls() {
+        List.copyOf(stalls.keySet()).forEach(this::endStall);
     }
 
     private static boolean tryToWrite(Path file) {
@@ -194,11 +259,12 @@ public final class LoopDisks {
     }
 
     /**
-     * Undoes {@link #fill}, if that was called.
+     * Undoes {@link #fill} and {@link #stall}.
      *
      * @throws HarnessException if an earlier error has unmounted the disks, so that servers would be accused of losing their files
      */
     public synchronized void free(Path disk) {
+        endStall(disk);
         if (!failure.isEmpty()) {
             throw new HarnessException(failure);
         }
@@ -207,7 +273,7 @@ public final class LoopDisks {
         }
         if (full.remove(disk) != null) {
             TempDirectory.delete(disk.resolve(FILLER));
-            Shell.run("sync", disk.toString()); // or a power loss would bring the file back
+            syncNames(disk); // or a power loss would bring the file back
         }
     }
 
@@ -242,12 +308,14 @@ public final class LoopDisks {
 
     private void request(String line) {
         try {
-            requireNonNull(script)
-                    .outputWriter(StandardCharsets.UTF_8)
-                    .append(line)
-                    .append('\n')
-                    .flush();
-            awaitAnswer();
+            synchronized (requests) {
+                requireNonNull(script)
+                        .outputWriter(StandardCharsets.UTF_8)
+                        .append(line)
+                        .append('\n')
+                        .flush();
+                awaitAnswer();
+            }
         } catch (IOException e) {
             failure = "the disks are no longer mounted: " + e.getMessage();
             throw new HarnessException(failure, e);

@@ -56,10 +56,13 @@ public final class StaleDirectories {
         if (Files.exists(mounts)
                 && !Files.isSymbolicLink(temp)
                 && Files.readString(mounts, StandardCharsets.ISO_8859_1).contains("/" + temp.getFileName() + " ")) {
+            // A disk that is still frozen would keep its loop device, and block every sync.
+            String script =
+                    "PATH=$PATH:/usr/sbin:/sbin; for b in \"$0\"/*.backing; do [ ! -L \"$b\" ] && mountpoint -q \"$b\" && fsfreeze -u \"$b\"; done 2>/dev/null; umount --lazy \"$0\"";
             if (Shell.isRoot() || !Files.getOwner(temp).getName().equals(System.getProperty("user.name"))) {
-                Shell.run("umount", "--lazy", temp.toString());
+                Shell.run("sh", "-c", script, temp.toString());
             } else {
-                Shell.run("sudo", "-n", "umount", "--lazy", temp.toString());
+                Shell.run("sudo", "-n", "sh", "-c", script, temp.toString());
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.os;
 
 import io.raftkv.jepsen.process.HarnessException;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileVisitResult;
@@ -85,11 +86,11 @@ public final class StoredFiles {
     /** Damages a file durably at a random offset, and returns that; empty if the file has only zeros. */
     public static OptionalLong damage(Path file, Damage damage, RandomGenerator random) {
         try (var opened = new RandomAccessFile(file.toFile(), "rw")) {
-            long used = usedBytes(opened);
+            long used = countData(file);
             if (used == 0) {
                 return OptionalLong.empty();
             }
-            long offset = (long) (random.nextDouble() * SAFELY_INSIDE * used);
+            long offset = offsetOfData(file, (long) (random.nextDouble() * SAFELY_INSIDE * used));
             if (damage == Damage.TRUNCATION) {
                 opened.setLength(offset);
             } else {
@@ -105,20 +106,41 @@ public final class StoredFiles {
         }
     }
 
-    /** The length without the preallocated zeros at the end. */
-    private static long usedBytes(RandomAccessFile file) throws IOException {
-        var buffer = new byte[BUFFER];
-        for (long end = file.length(); end > 0; end -= BUFFER) {
-            long begin = Math.max(0, end - BUFFER);
-            int length = (int) (end - begin);
-            file.seek(begin);
-            file.readFully(buffer, 0, length);
-            for (int i = length - 1; i >= 0; i--) {
-                if (buffer[i] != 0) {
-                    return begin + i + 1;
+    /** Zeros do not count as data, because most are padding or were preallocated. */
+    private static long countData(Path file) throws IOException {
+        try (var bytes = Files.newInputStream(file)) {
+            long count = 0;
+            for (byte[] part = bytes.readNBytes(BUFFER); part.length > 0; part = bytes.readNBytes(BUFFER)) {
+                for (byte each : part) {
+                    count += each == 0 ? 0 : 1;
                 }
             }
+            return count;
         }
-        return 0;
+    }
+
+    /** The offset of the byte of data that has so many before it. */
+    private static long offsetOfData(Path file, long before) throws IOException {
+        try (var bytes = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
+            long offset = -1;
+            for (long seen = 0; seen <= before; offset++) {
+                seen += bytes.read() == 0 ? 0 : 1;
+            }
+            return offset;
+        }
+    }
+
+    /** Whether a file has more than zeros. */
+    public static boolean hasData(Path file) {
+        try {
+            return offsetOfData(file, 0) < Files.size(file);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** The kind of a file: its relative path, with {@code *} for each name that has a digit, as in {@code wal/*.log}. */
+    public static String kindOf(Path relative) {
+        return relative.toString().replaceAll("[^/.]*\\d[^/.]*", "*");
     }
 }

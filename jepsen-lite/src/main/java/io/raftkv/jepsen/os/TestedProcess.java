@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
 public record TestedProcess(Process process, boolean isWrapped) {
     private static final int SIGKILL = 9;
     private static final int SECONDS_TO_END = 10;
+    private static final Map<Integer, String> CRASH_SIGNALS =
+            Map.of(4, "SIGILL", 5, "SIGTRAP", 6, "SIGABRT", 7, "SIGBUS", 8, "SIGFPE", 11, "SIGSEGV");
     private static final long BETWEEN_LOOKS_NANOS = 2_000_000;
 
     /** An orphan that nobody reaps counts as alive for ever, although it holds nothing. */
@@ -65,14 +69,35 @@ public record TestedProcess(Process process, boolean isWrapped) {
         return exitCode() == 128 + SIGKILL || (isWrapped && exitCode() == SIGKILL);
     }
 
+    /** The number of the signal that has ended the process; 0 if it has exited. A wrapper reports the bare number. */
+    public int signal() {
+        return isWrapped && Set.of(6, SIGKILL, 11, 15).contains(exitCode())
+                ? exitCode()
+                : exitCode() > 128 && exitCode() < 160 ? exitCode() - 128 : 0;
+    }
+
+    /** The signal of a crash, such as {@code SIGSEGV}, if one has ended the process. */
+    public Optional<String> crashSignal() {
+        return Optional.ofNullable(CRASH_SIGNALS.get(signal()));
+    }
+
     /** Sends SIGKILL and waits for the end. */
     public void kill() {
         kill(own());
     }
 
-    private void kill(List<ProcessHandle> own) {
+    /** Only sends SIGKILL. The process runs no more code, but may stay until its disk answers. */
+    public void sendKill() {
+        sendKill(own());
+    }
+
+    private void sendKill(List<ProcessHandle> own) {
         signalGroup("KILL", own);
         own.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private void kill(List<ProcessHandle> own) {
+        sendKill(own);
         try {
             if (!process.waitFor(SECONDS_TO_END, TimeUnit.SECONDS)) {
                 throw new HarnessException("process " + process.pid() + " survives SIGKILL");

@@ -2,6 +2,9 @@ package io.raftkv.jepsen.process;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind;
+import io.raftkv.jepsen.nemesis.NemesisKind.Pool;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Workload;
@@ -30,11 +33,10 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     private static final Set<String> LIKE_STORE = Set.of("register", "kv", "append", "bank", "set", "stale-read");
 
     /** The faults that reach code which the simulation lacks: RocksDB, its snapshots, and the connections of peers. */
-    public static final List<String> OF_REAL_PARTS =
-            List.of("kill", "kill-all", "pause", "partition-one", "primaries", "compact", "defragment");
+    public static final List<String> OF_REAL_PARTS = NemesisCatalog.namesIn(Pool.BESIDE_SIMULATION);
 
     /** They mount file systems, so the user must ask for them. */
-    public static final List<String> MOUNTING = List.of("disk-full", "power-loss", "power-loss-all");
+    public static final List<String> MOUNTING = NemesisCatalog.names(NemesisKind::needsRoot);
 
     /** Its checker searches through the orders of operations on all keys, and runs out of time with more clients. */
     private static final Map<String, Integer> MAX_CLIENTS = Map.of("kv", 4);

@@ -1,7 +1,8 @@
 package io.raftkv.jepsen.real;
 
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Family;
 import io.raftkv.jepsen.nemesis.Step;
-import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.raft.sim.Fault;
 import java.util.Collections;
@@ -66,7 +67,7 @@ final class FaultEffects {
     /** False for steps that only prepare a fault or repair it. */
     private static boolean counts(Step step) {
         return !(step.fault() instanceof Fault.Restart)
-                && !(step.fault() instanceof Fault.Kill && SystemNemeses.DAMAGING.contains(step.nemesis()));
+                && !(step.fault() instanceof Fault.Kill && NemesisCatalog.isOf(step.nemesis(), Family.DAMAGE));
     }
 
     /** A fault of the network counts only if it meets traffic. Must be called before the last one is healed. */

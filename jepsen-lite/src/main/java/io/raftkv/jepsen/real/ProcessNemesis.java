@@ -1,19 +1,22 @@
 package io.raftkv.jepsen.real;
 
+import io.raftkv.jepsen.nemesis.FaultTraits;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.LoopDisks;
+import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +31,24 @@ public final class ProcessNemesis {
 
     private static final String ONLY_SIMULATED =
             "real disks cannot do this on demand: use --world sim for this project's server, or else power-loss or disk-full";
+    /** Unless the kind of server objects. */
+    private static final List<Class<? extends Fault>> ALWAYS_POSSIBLE = List.of(
+            Fault.Kill.class,
+            Fault.Restart.class,
+            Fault.Pause.class,
+            Fault.Resume.class,
+            Fault.HealNetwork.class,
+            Fault.HealClock.class,
+            Fault.HealDisk.class,
+            Fault.DiskCorrupt.class,
+            Fault.Rebuild.class,
+            Fault.Members.class,
+            Fault.TransferLeadership.class,
+            Fault.OfService.class);
+
+    /** Long enough for a server to acknowledge a write whose fsync hangs, and shorter than most election timeouts. */
+    private static final Duration HELD_BEFORE_CUT = Duration.ofMillis(300);
+
     private static final long STANDS_STILL = -1_000_000;
 
     private final ServerProcesses servers;
@@ -72,7 +93,7 @@ public final class ProcessNemesis {
             case Fault.ClockJump jump -> clocks.problem();
             case Fault.ClockFreeze freeze -> clocks.problem();
             case Fault.ClockStrobe strobe -> clocks.problem();
-            case Fault.DiskSlow slow -> ONLY_SIMULATED;
+            case Fault.DiskSlow slow -> LoopDisks.whyImpossible(fault);
             case Fault.DiskError error -> ONLY_SIMULATED;
             case Fault.DiskErrorOnce error -> ONLY_SIMULATED;
             case Fault.DiskLie lie -> ONLY_SIMULATED;
@@ -81,7 +102,7 @@ public final class ProcessNemesis {
             case Fault.ClientLinks links -> network.problemWithClientFaults();
             case Fault.Partition partition -> network.problemWithCuts();
             case Fault.Flapping flaps -> network.problemWithCuts();
-            default -> "";
+            default -> ALWAYS_POSSIBLE.stream().anyMatch(kind -> kind.isInstance(fault)) ? "" : "it needs --world sim";
         };
     }
 
@@ -101,7 +122,7 @@ public final class ProcessNemesis {
     /** Returns whether the fault hit anything. A fault that hits only later runs {@code onLateHit} then. */
     private boolean inject(Fault fault, Runnable onLateHit) {
         return switch (fault) {
-            case Fault.Kill(var target) -> each(target, servers::kill);
+            case Fault.Kill(var target) -> each(target, this::kill);
             case Fault.Restart(var target) -> each(target, id -> done(() -> servers.restart(id)));
             case Fault.Pause(var target) -> each(target, servers::pause);
             case Fault.Resume(var target) -> each(target, id -> done(() -> servers.resume(id)));
@@ -119,6 +140,11 @@ public final class ProcessNemesis {
                 setClocks(target, id -> clocks.drift(servers.place(id), STANDS_STILL));
             case Fault.ClockStrobe(var target, var by, var every) ->
                 setClocks(target, id -> done(() -> strobe(id, by, every)));
+            case Fault.DiskSlow(var target, var length) ->
+                each(
+                        target,
+                        id -> own.disks().stall(servers.place(id).directory(), length)
+                                && servers.table().isRunning(id));
             case Fault.HealClock(var target) -> healClocks(target);
             default -> own.inject(fault, onLateHit);
         };
@@ -135,6 +161,15 @@ public final class ProcessNemesis {
                         .filter(reading -> !reading.isEmpty())
                         .toList()
                 : List.of();
+    }
+
+    /** A process cannot end while its fsync hangs. */
+    private boolean kill(long id) {
+        Path disk = servers.place(id).directory();
+        Optional<Duration> stall = own.disks().endStall(disk);
+        boolean wasRunning = servers.kill(id);
+        stall.ifPresent(length -> own.disks().stall(disk, length));
+        return wasRunning;
     }
 
     private String clockOf(long id) {
@@ -180,15 +215,21 @@ public final class ProcessNemesis {
         return isHit;
     }
 
-    /** Kills all servers of a target before the first disk loses power. Returns whether that took effect at one that was running. */
+    /** Cuts the power of all servers of a target at once. Returns whether that took effect at one that was running. */
     public static boolean cutPower(ServerProcesses servers, Target target, LoopDisks disks) {
-        var wasRunning = new TreeMap<Long, Boolean>();
-        target.in(servers).forEach(id -> wasRunning.put(id, servers.kill(id)));
-        boolean isHit = false;
-        for (var server : wasRunning.entrySet()) {
-            isHit |= disks.cutPower(servers.place(server.getKey()).directory()) && server.getValue();
-        }
-        return isHit;
+        List<Long> ids = target.in(servers);
+        var running = ids.stream()
+                .filter(servers.table()::isRunning)
+                .map(id -> servers.place(id).directory())
+                .toList();
+        List<Path> hit = disks.cutPower(
+                ids.stream().map(id -> servers.place(id).directory()).toList(),
+                () -> {
+                    Poll.pause(HELD_BEFORE_CUT);
+                    ids.forEach(servers.table()::beginKill);
+                },
+                () -> ids.forEach(servers::kill));
+        return hit.stream().anyMatch(running::contains);
     }
 
     /** Does something that always hits. */
@@ -271,9 +312,6 @@ public final class ProcessNemesis {
     }
 
     public static boolean isOfClocks(Fault fault) {
-        return fault instanceof Fault.ClockDrift
-                || fault instanceof Fault.ClockJump
-                || fault instanceof Fault.ClockFreeze
-                || fault instanceof Fault.ClockStrobe;
+        return FaultTraits.of(fault).isOfClock();
     }
 }

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.ProcessTrial;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class ProcessTable implements AutoCloseable {
     private final Set<Long> paused = ConcurrentHashMap.newKeySet();
     private final Set<Long> stopping = new HashSet<>();
     private final List<String> crashes = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
     private final SharedMemory sharedMemory = new SharedMemory();
     private final Set<String> kinds = new HashSet<>();
     private boolean isClosed;
@@ -73,6 +75,23 @@ public final class ProcessTable implements AutoCloseable {
             stopping.add(id);
         }
         return processesOf(id);
+    }
+
+    /** Sends SIGKILL without waiting. {@link #kill} must follow. */
+    synchronized void beginKill(long id) {
+        beginStop(id).forEach(sharedMemory::note);
+        processesOf(id).forEach(TestedProcess::sendKill);
+    }
+
+    /** Records a crash of a server that had been asked to stop. */
+    public synchronized void addCrash(String text) {
+        crashes.add(text);
+        kinds.add(CRASHED);
+    }
+
+    /** Records an end that is no violation, but that the tester did not ask for, or had to force. */
+    public synchronized void addWarning(String text) {
+        warnings.add(text);
     }
 
     /** Returns whether the server was running. */
@@ -114,7 +133,8 @@ public final class ProcessTable implements AutoCloseable {
     /** A violation if any server has crashed. */
     synchronized Verdict verdict() {
         return crashes().isEmpty()
-                ? new Verdict.Valid("no server ended by itself")
+                ? new Verdict.Valid(
+                        warnings.isEmpty() ? "no server ended by itself" : "warning: " + String.join("; ", warnings))
                 : new Verdict.Invalid(
                         crashes.stream().distinct().limit(MAX_SHOWN).collect(Collectors.joining("\n"))
                                 + (crashes.size() > 1 ? "\n" + crashes.size() + " crashes in all" : ""),

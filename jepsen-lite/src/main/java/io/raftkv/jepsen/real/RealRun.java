@@ -184,6 +184,11 @@ public final class RealRun implements World, Retelling {
     }
 
     @Override
+    public Map<String, Boolean> variants(String name) {
+        return target.faults().variants(name);
+    }
+
+    @Override
     public long idleClients() {
         return clients.stream().filter(client -> client.began() == 0).count();
     }

@@ -1,8 +1,10 @@
 package io.raftkv.jepsen.real;
 
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.raft.sim.Fault;
+import java.util.Map;
 
 /** The faults that depend on the kind of server, because they need its API or its files. */
 public interface TargetFaults {
@@ -24,6 +26,16 @@ public interface TargetFaults {
 
     /** Called on the thread of the faults after each step, with the faults that are then in force. */
     default void afterStep(ActiveFaults active) {}
+
+    /** The disks of the servers. */
+    default LoopDisks disks() {
+        return LoopDisks.NONE;
+    }
+
+    /** See {@code World#variants}. */
+    default Map<String, Boolean> variants(String nemesis) {
+        return Map.of();
+    }
 
     void healAll();
 }

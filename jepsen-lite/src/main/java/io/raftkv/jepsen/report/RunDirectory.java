@@ -82,7 +82,11 @@ public final class RunDirectory {
             Path file) {
         Map<String, String> configuration = configuration(saved);
         configuration.putAll(facts);
-        String title = result.spec().workload()
+        var program = result.spec().program();
+        String title = (program != null && saved.world().equals(SavedRun.SYSTEM)
+                        ? systemName(Path.of(program.command().getFirst())) + ": "
+                        : "")
+                + result.spec().workload()
                 + (result.spec().sequence().isEmpty() ? " under " + saved.plan().faults() : "");
         KeyVersions versions = StoreViolation.versions(result.findings(), result.history(), retelling);
         return new ReportInput(
@@ -137,5 +141,12 @@ public final class RunDirectory {
         configuration.put("seed", Long.toString(spec.seed()));
         configuration.put("Java", Runtime.version().toString());
         return configuration;
+    }
+
+    /** Most files are called {@code system.yaml}, so their directory names the system. */
+    private static String systemName(Path file) {
+        Path whole = file.toAbsolutePath().normalize();
+        return whole.subpath(Math.max(0, whole.getNameCount() - 2), whole.getNameCount())
+                .toString();
     }
 }

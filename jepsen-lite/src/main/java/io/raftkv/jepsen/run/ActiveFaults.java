@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.run;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.FaultTraits;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
@@ -94,17 +95,7 @@ public final class ActiveFaults {
                         step,
                         former -> former instanceof Fault.OneLink other
                                 && other.link().equals(one.link()));
-            case Fault.ClientLinks links -> active.add(new Active(step, Fault.HealClients.class, 0, null));
-            case Fault.Pause(var target) -> hit(step, target, Fault.Resume.class);
-            case Fault.ClockDrift drift -> hit(step, drift.target(), Fault.HealClock.class);
-            case Fault.ClockJump jump -> hit(step, jump.target(), Fault.HealClock.class);
-            case Fault.ClockFreeze freeze -> hit(step, freeze.target(), Fault.HealClock.class);
-            case Fault.ClockStrobe strobe -> hit(step, strobe.target(), Fault.HealClock.class);
-            case Fault.DiskSlow slow -> hit(step, slow.target(), Fault.HealDisk.class);
-            case Fault.DiskFull full -> hit(step, full.target(), Fault.HealDisk.class);
-            case Fault.DiskError error -> hit(step, error.target(), Fault.HealDisk.class);
-            case Fault.DiskLie lie -> hit(step, lie.target(), Fault.HealDisk.class);
-            default -> {}
+            default -> begin(step);
         }
         return List.of(step);
     }
@@ -139,9 +130,14 @@ public final class ActiveFaults {
         active.add(new Active(step, Fault.HealNetwork.class, 0, null));
     }
 
-    private void hit(Step step, Target target, Class<? extends Fault> repair) {
-        for (long server : target.in(cluster)) {
-            active.add(new Active(step, repair, server, null));
+    private void begin(Step step) {
+        var traits = FaultTraits.of(step.fault());
+        var repair = traits.repair();
+        Target target = traits.target();
+        if (repair != null) {
+            for (long server : target == null ? List.of(0L) : target.in(cluster)) {
+                active.add(new Active(step, repair, server, null));
+            }
         }
     }
 
@@ -168,19 +164,9 @@ public final class ActiveFaults {
         return new Step(step.at(), step.moment(), step.nemesis(), step.phase(), fault);
     }
 
-    /** The fault that restores this one at a repaired server. A clock keeps its reading, so it does not jump again. */
+    /** The fault that restores this one at a repaired server. */
     private static Optional<Fault> again(Fault fault, Target server) {
-        return Optional.ofNullable(
-                switch (fault) {
-                    case Fault.ClockDrift drift -> new Fault.ClockDrift(server, drift.partsPerMillion());
-                    case Fault.ClockFreeze freeze -> new Fault.ClockFreeze(server);
-                    case Fault.ClockStrobe strobe -> new Fault.ClockStrobe(server, strobe.by(), strobe.every());
-                    case Fault.DiskSlow slow -> new Fault.DiskSlow(server, slow.perForce());
-                    case Fault.DiskFull full -> new Fault.DiskFull(server, full.roomBytes());
-                    case Fault.DiskError error -> new Fault.DiskError(server);
-                    case Fault.DiskLie lie -> new Fault.DiskLie(server);
-                    default -> null;
-                });
+        return Optional.ofNullable(FaultTraits.of(fault).renewal()).map(renewal -> renewal.apply(server));
     }
 
     /** The partitions in force, the oldest first. */

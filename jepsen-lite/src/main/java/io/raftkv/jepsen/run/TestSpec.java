@@ -4,6 +4,8 @@ import io.raftkv.common.ShellWords;
 import io.raftkv.jepsen.nemesis.FaultAim;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -70,10 +71,7 @@ public record TestSpec(
     /** One in so many drawn tests of keyspaces adds them during the faults all the same. */
     private static final int TESTS_PER_DISTURBED_SETUP = 8;
 
-    /** The nemeses that can divide the nodes completely. */
-    private static final Set<String> SPLITTING = Set.of(Nemeses.ANY_PARTITION, "partition-one", "partition-half");
-
-    /** With these, a test of programs has one split that lasts for one part in so many of its time. */
+    /** With a nemesis that splits the nodes, a test of programs has one split that lasts for one part in so many of its time. */
     private static final int SHARE_OF_SPLIT = 5;
 
     /** Longer than any fault lasts. */
@@ -232,7 +230,7 @@ public record TestSpec(
      * work. Short runs often have no such fault by chance. If this one has none, its middle is replaced by one.
      */
     private Schedule withLongSplit(Nemesis nemesis, RandomGenerator random, Schedule usual) {
-        if (nodes < 2 || !SPLITTING.contains(nemesis.name())) {
+        if (nodes < 2 || !NemesisCatalog.has(nemesis.name(), Trait.SPLITS)) {
             return usual;
         }
         Duration enough = time.dividedBy(SHARE_OF_SPLIT);

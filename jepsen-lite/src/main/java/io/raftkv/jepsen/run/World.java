@@ -4,6 +4,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The servers, clients and faults of one run, of one kind: simulated servers, real processes, or programs that speak
@@ -17,6 +18,16 @@ public interface World {
 
     /** What is run. */
     Plan plan();
+
+    /** Whether a hang or a crash needs a second run even outside a search, because the user has not chosen the load. */
+    default boolean needsConfirmation() {
+        return false;
+    }
+
+    /** Whether the faults come from the plan, so that a smaller plan gives a smaller run. */
+    default boolean canBeShrunk() {
+        return true;
+    }
 
     /** Starts what must work before the plan's time begins. If it does not, adds the reason and returns false. */
     default boolean setUp(List<Finding> findings) {
@@ -47,6 +58,11 @@ public interface World {
 
     /** Whether a fault of this nemesis has hit anything. */
     boolean hasStruck(String nemesis);
+
+    /** The variants of a nemesis that a plan owes, such as the kinds of files to damage, each with whether this run had it. */
+    default Map<String, Boolean> variants(String nemesis) {
+        return Map.of();
+    }
 
     /** The number of clients that never began an operation. */
     long idleClients();

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.jepsen.nemesis.FaultTraits;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Plan;
@@ -59,10 +60,7 @@ record RunSettings(UnaryOperator<RaftNodeConfig> servers, StoreLimits stores, Du
     private static boolean keepsClocksInBounds(Fault fault) {
         return switch (fault) {
             case Fault.ClockDrift(var target, long parts) -> Math.abs(parts) / 1e6 <= MAX_CLOCK_DRIFT;
-            case Fault.ClockJump jump -> false;
-            case Fault.ClockFreeze freeze -> false;
-            case Fault.ClockStrobe strobe -> false;
-            default -> true;
+            default -> !FaultTraits.of(fault).isOfClock();
         };
     }
 

@@ -6,10 +6,10 @@ import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.Extension;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
-import io.raftkv.jepsen.run.Services;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
@@ -27,7 +27,6 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.StoreLimits;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
@@ -35,8 +34,6 @@ import java.util.function.BiFunction;
  * gives the same history, event by event.
  */
 public final class SimulatedWorld {
-
-    private static final ScenarioTests SCENARIOS = Services.load(ScenarioTests.class);
 
     private SimulatedWorld() {}
 
@@ -146,13 +143,13 @@ public final class SimulatedWorld {
             if (!hasKeyspaces()) { // it knows only the first keyspace's majority
                 found.add(new Finding("answers", run.answered()));
             }
-            recovery = after(recovery, SCENARIOS::afterRecovery);
+            recovery = after(recovery, SimulatedStage.Recovered::new);
             int place = found.size();
             found.add(new Finding("recovery", recovery));
             Verdict state = run.sameState();
             found.add(new Finding("same state", state));
             if (state instanceof Verdict.Valid) {
-                found.set(place, new Finding("recovery", after(recovery, SCENARIOS::afterComparison)));
+                found.set(place, new Finding("recovery", after(recovery, SimulatedStage.Compared::new)));
             }
         }
 
@@ -179,7 +176,8 @@ public final class SimulatedWorld {
             findings.add(new Finding("test", Examination.both(tested, served)));
             run.tally().ifPresent(tally -> findings.add(tally.finding()));
             findings.add(run.checked());
-            findings.addAll(SCENARIOS.standalone(plan.spec(), build));
+            plan.spec().checks().forEach(Extension.installed()::check); // one that is missing must not pass
+            findings.addAll(Extension.installed().runChecks(new SimulatedStage.Judged(plan.spec(), build)));
         }
 
         @Override
@@ -204,8 +202,14 @@ public final class SimulatedWorld {
         }
 
         /** The verdict on the recovery after a scenario, which only a cluster that has recovered gets. */
-        private Verdict after(Verdict recovery, BiFunction<Simulation, SimulatedServers, Optional<Verdict>> scenario) {
-            return recovery instanceof Verdict.Valid ? run.runScenario(scenario).orElse(recovery) : recovery;
+        private Verdict after(Verdict recovery, BiFunction<Simulation, SimulatedServers, SimulatedStage> stage) {
+            return recovery instanceof Verdict.Valid
+                    ? run.runScenario((simulation, servers) ->
+                                    Extension.installed().runChecks(stage.apply(simulation, servers)).stream()
+                                            .map(Finding::verdict)
+                                            .findFirst())
+                            .orElse(recovery)
+                    : recovery;
         }
     }
 }

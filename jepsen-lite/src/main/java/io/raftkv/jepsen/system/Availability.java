@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.system;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -10,12 +11,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -27,10 +31,14 @@ import java.util.stream.LongStream;
  */
 record Availability(Duration claim, List<String> mustSurvive) {
 
-    /** A time in which the faults did not change, and a majority was connected, without the {@code absent} servers. */
-    record Period(long from, long to, List<String> absent) {}
+    /**
+     * A time in which the faults did not change, and a majority was connected, without the {@code absent} servers.
+     *
+     * @param cutOff the servers that a partition separates from every majority. What their clients see does not count
+     */
+    record Period(long from, long to, List<String> absent, List<String> cutOff) {}
 
-    /** A part of a period without an acknowledged write. */
+    /** A part of a period without a correct answer to a write. */
     private record Gap(Period period, long from, long to) {
         long nanos() {
             return to - from;
@@ -46,24 +54,29 @@ record Availability(Duration claim, List<String> mustSurvive) {
 
     /** The verdict, with the longest wait for each set of absent servers. */
     Verdict check(History history, List<Period> periods) {
-        List<Operation> writes = history.operations().stream()
+        List<Operation> allWrites = history.operations().stream()
                 .filter(each -> NodeRequest.writes(
                         each.invocation().function(), each.invocation().value()))
                 .toList();
+        Predicate<Operation> isServed = served(history, allWrites)::contains;
         var longest = new TreeMap<String, Gap>();
         // For each server, its longest absence in which writes resumed, and the longest in which they did not.
         var shown = new HashMap<String, Long>();
         var open = new HashMap<String, Long>();
         for (Period period : periods) {
-            List<Gap> gaps = gapsIn(period, writes);
+            var writes = allWrites.stream()
+                    .filter(write -> !period.cutOff().contains(nodeOf(write)))
+                    .toList();
+            var answered = writes.stream().filter(isServed).toList();
+            List<Gap> gaps = gapsIn(period, answered);
             Gap worst = Collections.max(gaps, Comparator.comparingLong(Gap::nanos));
             if (worst.nanos() > claim.toNanos()) {
-                return exceeded(worst, writes);
+                return exceeded(worst, writes, isServed);
             }
             // A leader that is cut off may go on for a moment, so only a write in the second half shows that the system
             // copes.
             if (2 * gaps.getLast().nanos() < period.to() - period.from()
-                    && writes.stream().anyMatch(write -> isWithin(write, period))) {
+                    && answered.stream().anyMatch(write -> isWithin(write, period))) {
                 period.absent().forEach(server -> shown.merge(server, period.to() - period.from(), Math::max));
                 longest.merge(
                         String.join(",", period.absent()),
@@ -91,10 +104,54 @@ record Availability(Duration claim, List<String> mustSurvive) {
         return survived.containsAll(mustSurvive) ? new Verdict.Valid(text) : new Verdict.Unknown(text);
     }
 
+    /**
+     * The writes with a correct answer. Besides successes, those are failed comparisons and aborted transactions. A client reports
+     * them like an outage, so they count only if their error also occurred while that server took writes, and its next
+     * other write does not fail.
+     */
+    private static Set<Operation> served(History history, List<Operation> writes) {
+        long firstFault = history.events().stream()
+                .filter(Event::isNemesis)
+                .mapToLong(Event::timeNanos)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        var early = writes.stream().filter(write -> endOf(write) < firstFault).toList();
+        var working = early.stream()
+                .filter(write -> write.outcome() == EventType.OK)
+                .map(Availability::nodeOf)
+                .collect(Collectors.toSet());
+        var usualErrors = early.stream()
+                .filter(write -> working.contains(nodeOf(write)))
+                .flatMap(write -> conflictOf(write).stream())
+                .collect(Collectors.toSet());
+        Set<Operation> served = Collections.newSetFromMap(new IdentityHashMap<>());
+        var nextSucceeds = new HashMap<String, Boolean>();
+        for (Operation write : writes.reversed()) {
+            if (conflictOf(write).filter(usualErrors::contains).isEmpty()) {
+                nextSucceeds.put(nodeOf(write), write.outcome() == EventType.OK);
+            }
+            if (nextSucceeds.getOrDefault(nodeOf(write), true)) {
+                served.add(write);
+            }
+        }
+        return served;
+    }
+
+    /** The error of a conditional write that has failed, without its values. */
+    private static Optional<String> conflictOf(Operation write) {
+        return Optional.ofNullable(write.completion())
+                .filter(end ->
+                        end.type() == EventType.FAIL && Set.of("cas", "txn").contains(end.function()))
+                .map(Event::error)
+                .map(error -> error.replaceAll("\\d+", ""));
+    }
+
+    private static String nodeOf(Operation write) {
+        return String.valueOf(write.invocation().node());
+    }
+
     private static boolean isWithin(Operation write, Period period) {
-        return write.outcome() == EventType.OK
-                && write.invocation().timeNanos() >= period.from()
-                && endOf(write) <= period.to();
+        return write.invocation().timeNanos() >= period.from() && endOf(write) <= period.to();
     }
 
     private static long endOf(Operation write) {
@@ -105,7 +162,6 @@ record Availability(Duration claim, List<String> mustSurvive) {
         long[] times = LongStream.concat(
                         LongStream.of(period.from(), period.to()),
                         writes.stream()
-                                .filter(write -> write.outcome() == EventType.OK)
                                 .mapToLong(Availability::endOf)
                                 .filter(time -> time > period.from() && time < period.to()))
                 .sorted()
@@ -116,16 +172,14 @@ record Availability(Duration claim, List<String> mustSurvive) {
     }
 
     /** The servers are to blame only if a client of the majority still tried to write when the time was up. */
-    private Verdict exceeded(Gap gap, List<Operation> writes) {
+    private Verdict exceeded(Gap gap, List<Operation> writes, Predicate<Operation> isServed) {
         long deadline = gap.from() + claim.toNanos();
         String text = "no write succeeded for " + gap.text() + ", from " + seconds(gap.from())
                 + " on, although a majority was connected; the claim is " + seconds(claim.toNanos());
         return writes.stream()
-                .filter(write -> !gap.period()
-                        .absent()
-                        .contains(String.valueOf(write.invocation().node())))
+                .filter(write -> !gap.period().absent().contains(nodeOf(write)))
                 .filter(write -> endOf(write) > deadline
-                        && write.invocation().timeNanos() < (write.outcome() == EventType.OK ? deadline : gap.to()))
+                        && write.invocation().timeNanos() < (isServed.test(write) ? deadline : gap.to()))
                 .findFirst()
                 .<Verdict>map(
                         write -> new Verdict.Invalid(text, Set.of("unavailable"), List.of((int) write.invokedAt())))

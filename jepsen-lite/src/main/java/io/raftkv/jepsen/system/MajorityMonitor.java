@@ -28,6 +28,7 @@ final class MajorityMonitor {
     private final RunContext run;
     private final List<Period> periods = new ArrayList<>();
     private Set<Link> badLinks = Set.of();
+    private Set<Link> cutLinks = Set.of();
     private boolean isClaimSuspended;
     private boolean isRecording;
     private List<Long> healthy = List.of();
@@ -65,7 +66,7 @@ final class MajorityMonitor {
         }
     }
 
-    /** Begins a new period, because each step may need a failover of its own. Faults of clients and clocks suspend the claim. */
+    /** Begins a new period, because each step may need a failover of its own. Slow disks and faults of clients and clocks suspend the claim. */
     synchronized void update(ActiveFaults active) {
         endPeriod();
         badLinks = servers.ids().stream()
@@ -74,9 +75,15 @@ final class MajorityMonitor {
                 .filter(link -> !active.conditions(link).isEmpty()
                         || active.cuts().stream().anyMatch(cut -> cut.links().contains(link)))
                 .collect(Collectors.toSet());
+        cutLinks = active.cuts().stream()
+                .filter(cut -> cut.every().isZero())
+                .flatMap(cut -> cut.links().stream())
+                .collect(Collectors.toSet());
         isClaimSuspended = active.of(Fault.class).stream()
                 .map(Step::fault)
-                .anyMatch(fault -> fault instanceof Fault.ClientLinks || ProcessNemesis.isOfClocks(fault));
+                .anyMatch(fault -> fault instanceof Fault.ClientLinks
+                        || fault instanceof Fault.DiskSlow
+                        || ProcessNemesis.isOfClocks(fault));
     }
 
     synchronized void stop() {
@@ -94,15 +101,25 @@ final class MajorityMonitor {
         if (isRecording
                 && !isClaimSuspended
                 && 2 * connected.size() > servers.ids().size()) {
-            periods.add(new Period(
-                    since,
-                    now,
-                    servers.ids().stream()
-                            .filter(id -> !connected.contains(id))
-                            .map(id -> servers.place(id).name())
-                            .toList()));
+            periods.add(new Period(since, now, names(id -> !connected.contains(id)), names(this::isCutOff)));
         }
         since = now;
+    }
+
+    private List<String> names(LongPredicate condition) {
+        return servers.ids().stream()
+                .filter(condition::test)
+                .map(id -> servers.place(id).name())
+                .toList();
+    }
+
+    private boolean isCutOff(long id) {
+        long reached = healthy.stream()
+                .filter(other -> other != id
+                        && !cutLinks.contains(new Link(id, other))
+                        && !cutLinks.contains(new Link(other, id)))
+                .count();
+        return 2 * (reached + 1) <= servers.ids().size();
     }
 
     /** The most servers that all reach each other in both directions. */

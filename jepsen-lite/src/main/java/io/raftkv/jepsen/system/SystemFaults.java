@@ -4,6 +4,8 @@ import static io.raftkv.jepsen.real.ProcessNemesis.done;
 import static io.raftkv.jepsen.real.ProcessNemesis.each;
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Family;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.os.LoopDisks;
@@ -22,15 +24,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Says which faults a described system can get, and injects those of its disks. For the thread of the faults. */
 final class SystemFaults implements TargetFaults {
@@ -43,6 +48,11 @@ final class SystemFaults implements TargetFaults {
     private final Recorder recorder;
     private final Consumer<String> progress;
     private final RandomGenerator random;
+    private final long seed;
+
+    /** The kinds of files that a stopped server had, each with whether it was damaged. */
+    private final Map<Damage, Map<String, Boolean>> kinds = new ConcurrentHashMap<>();
+
     private final Map<Long, StoredFiles> files = new HashMap<>();
 
     SystemFaults(
@@ -59,10 +69,11 @@ final class SystemFaults implements TargetFaults {
         this.monitor = monitor;
         this.recorder = run.recorder();
         this.progress = run.progress();
+        this.seed = run.plan().spec().seed();
         this.random = new SplittableRandom(run.plan().spec().seed());
     }
 
-    /** Must be called before the clients begin. Damage hits the files that change afterwards, because these hold the clients' data. */
+    /** Must be called before the clients begin. The files that change afterwards hold the clients' data. */
     void noteFiles() {
         servers.ids()
                 .forEach(id -> files.put(id, new StoredFiles(servers.place(id).directory())));
@@ -153,10 +164,11 @@ final class SystemFaults implements TargetFaults {
             return false;
         }
         ServerLocation server = servers.place(id);
-        for (Path file : named.map(List::of).orElseGet(() -> candidates(server))) {
+        for (Path file : named.map(List::of).orElseGet(() -> candidates(server, damage))) {
             OptionalLong offset = StoredFiles.damage(file, damage, random);
             if (offset.isPresent()) {
                 servers.impair(id, Impairment.DAMAGED);
+                kindsFor(damage).put(kindOf(server, file), true);
                 String text = server.name() + "/" + server.directory().relativize(file)
                         + (damage == Damage.BIT_FLIP ? " has a flipped bit in byte " : " is cut off at byte ")
                         + offset.getAsLong();
@@ -168,13 +180,52 @@ final class SystemFaults implements TargetFaults {
         return false;
     }
 
-    /** In random order, but those of the data directory first. Hidden files include those of {@link LoopDisks}. */
-    private List<Path> candidates(ServerLocation server) {
-        var changed = new ArrayList<>(filesOf(server.id()).changed());
-        changed.removeIf(file -> file.getFileName().toString().startsWith(".") || !Files.isWritable(file));
-        Collections.shuffle(changed, random);
-        changed.sort(Comparator.comparing(file -> !file.startsWith(server.data())));
-        return changed;
+    /**
+     * The files of one kind, in random order. A run keeps to one kind, because a server that refuses one file would never read
+     * the others. The kinds take turns by the seed, beginning with those that the clients' writes have changed.
+     */
+    private List<Path> candidates(ServerLocation server, Damage damage) {
+        var written = new ArrayList<>(servers.writtenFiles(server.id()));
+        // Hidden files include those of LoopDisks.
+        written.removeIf(file ->
+                file.getFileName().toString().startsWith(".") || !Files.isWritable(file) || !StoredFiles.hasData(file));
+        if (written.stream().anyMatch(file -> file.startsWith(server.data()))) {
+            written.removeIf(file -> !file.startsWith(server.data()));
+        }
+        var known = kindsFor(damage);
+        var inTurn = Stream.concat(filesOf(server.id()).changed().stream().filter(written::contains), written.stream())
+                .map(file -> kindOf(server, file))
+                .distinct()
+                .toList();
+        Predicate<String> isChosen = known.containsValue(true)
+                ? kind -> known.getOrDefault(kind, false)
+                : kind -> inTurn.indexOf(kind) == Math.floorMod(seed - 1, inTurn.size());
+        if (!known.containsValue(true)) {
+            inTurn.forEach(kind -> known.put(kind, false));
+        }
+        written.removeIf(file -> !isChosen.test(kindOf(server, file)));
+        Collections.shuffle(written, random);
+        return written;
+    }
+
+    private static String kindOf(ServerLocation server, Path file) {
+        return StoredFiles.kindOf(server.directory().relativize(file));
+    }
+
+    private Map<String, Boolean> kindsFor(Damage damage) {
+        return kinds.computeIfAbsent(damage, none -> new ConcurrentSkipListMap<>());
+    }
+
+    @Override
+    public Map<String, Boolean> variants(String nemesis) {
+        return NemesisCatalog.isOf(nemesis, Family.DAMAGE)
+                ? kindsFor(nemesis.equals(SystemNemeses.DISK_TRUNCATE) ? Damage.TRUNCATION : Damage.BIT_FLIP)
+                : Map.of();
+    }
+
+    @Override
+    public LoopDisks disks() {
+        return disks;
     }
 
     @Override

@@ -4,8 +4,10 @@ import io.raftkv.client.ctl.apply.YamlFile;
 import io.raftkv.client.ctl.apply.YamlValue;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;
-import io.raftkv.jepsen.nemesis.Nemeses;
-import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind.Family;
+import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
+import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.system.SystemDescription.Commands;
@@ -39,49 +41,6 @@ public final class SystemFile {
 
     /** The most servers of a test. */
     public static final int MAX_SERVERS = 9;
-
-    /** The faults of a search. Those of clocks are not among them, because libfaketime stalls some programs and does not reach others. */
-    public static final List<String> USUAL_FAULTS = List.of(
-            "partition",
-            "primaries",
-            "partition-one",
-            "partition-half",
-            "majorities-ring",
-            "bridge",
-            "one-way",
-            "flapping",
-            "kill",
-            "pause",
-            Nemeses.PAUSE_PRIMARIES,
-            "restart",
-            "rolling-restart",
-            "kill-all",
-            "power-loss",
-            "power-loss-all");
-
-    /** The faults that need libfaketime. */
-    public static final List<String> CLOCK_FAULTS =
-            List.of("clock-jump", "clock-drift", "clock-freeze", "clock-strobe");
-
-    /** The faults that make links slow or lossy in any network. */
-    public static final List<String> LINK_FAULTS = List.of("slow-link", "lossy-link", "throttle");
-
-    /** The faults of links that need namespaces. */
-    static final List<String> PACKET_FAULTS =
-            List.of("late-messages", "reorder", "duplicate", "client-partition", "client-slow-link");
-
-    /** Faults that no described system can get. A file that lists them stays usable for runs that choose their own faults. */
-    public static final List<String> IMPOSSIBLE_FAULTS = List.of("backlog");
-
-    private static final List<String> POSSIBLE_FAULTS = Stream.of(
-                    USUAL_FAULTS,
-                    CLOCK_FAULTS,
-                    LINK_FAULTS,
-                    PACKET_FAULTS,
-                    SystemNemeses.ALL.stream().map(Nemesis::name).toList(),
-                    List.of("disk-corrupt", "disk-full", "none"))
-            .flatMap(List::stream)
-            .toList();
 
     private static final int MAX_PORTS = 16;
     private static final Pattern NAME = Pattern.compile("[\\w][\\w.-]*");
@@ -278,7 +237,7 @@ public final class SystemFile {
     }
 
     private CustomFault customFault(String name, YamlValue value) {
-        if (POSSIBLE_FAULTS.contains(name)) {
+        if (possibleFaults().contains(name)) {
             throw value.wrong("has the name of a built-in fault: choose another one");
         } else if (!value.isMapping()) {
             return new CustomFault(command(value), List.of(), CustomFault.Role.ANY, CustomFault.Effect.KEEP);
@@ -385,10 +344,15 @@ public final class SystemFile {
         for (YamlValue item : itemsOf(all)) {
             for (String word : item.word().strip().split("[\\s,+]+", -1)) {
                 String name = custom.contains(SystemNemeses.CUSTOM + word) ? SystemNemeses.CUSTOM + word : word;
-                if (!custom.contains(name) && !POSSIBLE_FAULTS.contains(name) && !IMPOSSIBLE_FAULTS.contains(name)) {
-                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", POSSIBLE_FAULTS)
+                // Earlier releases accepted all faults of links, so the file stays usable for runs that choose their
+                // own.
+                if (!custom.contains(name)
+                        && !possibleFaults().contains(name)
+                        && !NemesisCatalog.isOf(name, Family.LINK)) {
+                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", possibleFaults())
                             + ", or a name from custom-faults");
-                } else if (name.equals("primaries") && !fields.all().containsKey("leader")) {
+                } else if (NemesisCatalog.has(name, Trait.NEEDS_LEADER)
+                        && !fields.all().containsKey("leader")) {
                     throw item.wrong("has primaries, for which the tester must know who leads: add leader");
                 }
                 names.add(name);
@@ -481,5 +445,11 @@ public final class SystemFile {
         } catch (IllegalArgumentException wrong) {
             throw value.wrong(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    private static List<String> possibleFaults() {
+        return Stream.concat(
+                        NemesisCatalog.names(kind -> kind.modes().contains(Mode.SYSTEM)).stream(), Stream.of("none"))
+                .toList();
     }
 }

@@ -40,6 +40,9 @@ final class SystemRecovery {
     /** Pauses between rounds of reads grow to this part of the time so far, which keeps the history short. */
     private static final int PAUSE_SHARE = 5;
 
+    /** Among three servers, the damaged one loses so many elections in a row in one of 64 runs. */
+    private static final int MAX_FAILOVERS = 6;
+
     private final RunContext run;
     private final NodeWorkload workload;
     private final SystemServers servers;
@@ -79,11 +82,46 @@ final class SystemRecovery {
         // A damaged server need not start, but if it does, the final reads must reach it.
         Poll.until(TO_CONVERGE, () -> unreadyDamaged().stream().noneMatch(servers.table()::isRunning));
         String failure = Poll.untilPasses(toServe, this::whyNotServing, run.progress());
+        if (failure.isEmpty() && letDamagedServerLead()) {
+            failure = Poll.untilPasses(toServe, this::whyNotServing, run.progress());
+        }
         Verdict verdict = failure.isEmpty() ? converge(findings) : notRecovered(failure);
         findings.addFirst(new Finding("recovery", verdict));
         clients.answers()
                 .verdict(answering)
                 .ifPresent(answers -> findings.add(new Finding(SystemWorld.ANSWERS, answers)));
+    }
+
+    /**
+     * Damage that a follower has not noticed may show only when it leads. So intact leaders are killed until a damaged server
+     * takes over. A system that then stops serving has no such successor. Returns false if no damaged server runs.
+     */
+    private boolean letDamagedServerLead() {
+        if (intact().size() + unreadyDamaged().size() == servers.ids().size()) {
+            return false;
+        }
+        run.progress().accept("restarting leaders, so that a damaged server gets the chance to lead");
+        for (int turn = 0; turn < MAX_FAILOVERS; turn++) {
+            List<Long> leaders =
+                    servers.canTellLeader() ? servers.leaders() : List.of(intact().get(turn % intact().size()));
+            if (leaders.stream().anyMatch(servers::isDamaged)) {
+                break;
+            }
+            leaders.forEach(servers::kill);
+            boolean hasSuccessor = Poll.until(
+                    TO_CONVERGE,
+                    () -> servers.whyNoLeader().isEmpty() && readFinally().isEmpty());
+            leaders.forEach(servers::restart);
+            Poll.until(
+                    TO_CONVERGE,
+                    () -> leaders.stream()
+                            .allMatch(id -> servers.whyNotReady(id).isEmpty()));
+            if (!hasSuccessor
+                    || !ReadBack.of(workload, check(), history(), answering).isGood()) {
+                break;
+            }
+        }
+        return true;
     }
 
     private List<Long> unreadyDamaged() {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.os.ServerLocation;
+import io.raftkv.jepsen.os.StoredFiles;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.os.TimedLog;
@@ -17,6 +18,7 @@ import io.raftkv.jepsen.system.SystemDescription.Probe;
 import io.raftkv.raft.sim.Target;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,7 @@ final class SystemServers implements ServerProcesses {
     private final Consumer<String> onLeaders;
     private final Map<Long, TimedLog> logs = new TreeMap<>();
     private final Map<Long, Incarnation> latest = new ConcurrentHashMap<>();
+    private final Map<Long, StoredFiles> prepared = new ConcurrentHashMap<>();
     private final ProcessTable table = new ProcessTable(this::crashOf);
     private final Set<Map.Entry<Long, Impairment>> impairments = ConcurrentHashMap.newKeySet();
     private final Set<Long> upgraded = ConcurrentHashMap.newKeySet();
@@ -125,13 +128,19 @@ final class SystemServers implements ServerProcesses {
         }
         require("setup", system.commandsOf(id).setup(), server, true);
         machines.disks().sync(server.directory());
+        prepared.put(id, new StoredFiles(server.directory()));
+    }
+
+    /** The files that have been written since the set-up of a server. */
+    List<Path> writtenFiles(long id) {
+        return requireNonNull(prepared.get(id)).changed();
     }
 
     /** Empties the data directory of a stopped server, durably. */
     synchronized void wipe(long id) {
         TempDirectory.delete(place(id).data());
         place(id).in(place(id).data()).createDirectory();
-        machines.disks().sync(place(id).directory());
+        machines.disks().syncNames(place(id).directory());
     }
 
     /** As {@link ProcessNemesis#cutPower}. No other thread can start a server while its disk is away. */
@@ -141,9 +150,6 @@ final class SystemServers implements ServerProcesses {
 
     void bootstrap() {
         require("bootstrap", system.bootstrap(), place(1), false);
-        if (!system.bootstrap().isEmpty()) { // the files that it writes are not the servers' responsibility
-            machines.places().forEach(server -> machines.disks().sync(server.directory()));
-        }
     }
 
     private void require(String field, List<String> command, ServerLocation server, boolean isOnServer) {
@@ -256,9 +262,24 @@ final class SystemServers implements ServerProcesses {
         if (!hasStopped && !processes.isEmpty()) {
             log(id).add("stop: killed, because it had not stopped gracefully; the limit is " + TO_STOP.toSeconds()
                     + " s");
+            table.addWarning(place(id).name() + " did not stop gracefully, and was killed");
         }
         kill(id);
+        processes.forEach(process -> judgeStop(id, process));
         return hasStopped;
+    }
+
+    /** To die of the tester's own signal is a clean stop. */
+    private void judgeStop(long id, TestedProcess process) {
+        int status = process.exitCode();
+        String name = place(id).name();
+        log(id).add("stop: ended with exit status " + status);
+        if (process.crashSignal().isPresent()) {
+            table.addCrash(name + " crashed with " + process.crashSignal().get() + " when it was asked to stop"
+                    + log(id).end(10));
+        } else if (status != 0 && process.signal() == 0) {
+            table.addWarning(name + " ended with exit status " + status + " when it was asked to stop");
+        }
     }
 
     private Map<String, List<String>> nextProcesses(long id) {
@@ -344,6 +365,9 @@ final class SystemServers implements ServerProcesses {
     private Optional<String> crashOf(long id, int exitCode) {
         if (requireNonNull(latest.get(id)).mayExit().get()) {
             log(id).add("ended with exit status " + exitCode + ", which its fault allows");
+            if (exitCode != 0 || !reserved.contains(id)) {
+                table.addWarning(place(id).name() + " ended with exit status " + exitCode + ", which its fault allows");
+            }
             return Optional.empty();
         }
         requireNonNull(latest.get(id)).readers().forEach(SystemServers::awaitLastLines);
@@ -386,6 +410,10 @@ final class SystemServers implements ServerProcesses {
                     : place(id).name() + " has not logged '" + ready.text() + "'" + log(id).end(10);
         }
         return denial("ready", ready, id, READY_TIMEOUT);
+    }
+
+    boolean canTellLeader() {
+        return system.leader() != null;
     }
 
     /** Why no server leads; empty if one does, or if the description cannot tell. */

@@ -47,6 +47,7 @@ final class SystemTarget implements Target {
     private final SystemServers servers;
     private final RunTimer timer;
     private final Plan plan;
+    private final boolean setsClocks;
     private final OperatorFaults operator;
     private final MajorityMonitor monitor;
     private final SystemFaults faults;
@@ -64,7 +65,7 @@ final class SystemTarget implements Target {
         NodeWorkload workload = NodeWorkloads.create(spec, system.program());
         this.machines = new SystemMachines(system, plan, world.network(), temp);
 
-        boolean setsClocks = plan.schedule().steps().stream().map(Step::fault).anyMatch(ProcessNemesis::isOfClocks);
+        this.setsClocks = plan.schedule().steps().stream().map(Step::fault).anyMatch(ProcessNemesis::isOfClocks);
         this.servers = new SystemServers(
                 system,
                 machines,
@@ -141,8 +142,8 @@ final class SystemTarget implements Target {
                 },
                 progress);
         if (!last.isEmpty()) {
-            throw new HarnessException(
-                    world.system().file() + ": " + Poll.LIMIT.toSeconds() + " s after the start, " + last);
+            throw new HarnessException(world.system().file() + ": " + Poll.LIMIT.toSeconds() + " s after the start"
+                    + (setsClocks ? " with libfaketime, which stops the timers of some programs, " : ", ") + last);
         }
     }
 

@@ -2,6 +2,12 @@ package io.raftkv.jepsen.system;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.NemesisKind;
+import io.raftkv.jepsen.nemesis.NemesisKind.Family;
+import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
+import io.raftkv.jepsen.nemesis.NemesisKind.Pool;
+import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
 import io.raftkv.jepsen.net.Namespaces;
 import io.raftkv.jepsen.net.PacketRelay;
@@ -119,24 +125,27 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     }
 
     /** Why this description or this machine does not allow a kind of fault; empty if both do. */
-    String whyImpossible(String kind, int servers) {
-        if (SystemFile.CLOCK_FAULTS.contains(kind)) {
-            return new FaketimeClocks().problem();
-        } else if (SystemFile.LINK_FAULTS.contains(kind)) {
-            return network == NetworkKind.PROXY ? "" : PacketRelay.whyUnavailable();
-        } else if (SystemFile.PACKET_FAULTS.contains(kind)) {
-            return network == NetworkKind.PROXY ? "it needs --network namespaces" : PacketRelay.whyUnavailable();
-        } else if (kind.startsWith(SystemNemeses.CUSTOM)) {
-            return system.customFaults().containsKey(kind) ? "" : "add it to custom-faults in " + system.file();
+    String whyImpossible(String name, int servers) {
+        NemesisKind kind = NemesisCatalog.find(name).orElse(null);
+        if (kind == null) {
+            return "";
+        } else if (!kind.modes().contains(Mode.SYSTEM)) {
+            return "no described system can get it, so remove it";
+        } else if (name.startsWith(SystemNemeses.CUSTOM)) {
+            return system.customFaults().containsKey(name) ? "" : "add it to custom-faults in " + system.file();
         }
-        return switch (kind) {
-            case "power-loss", "power-loss-all" -> LoopDisks.whyImpossible(new Fault.PowerLoss(Target.Group.ALL));
-            case "disk-full" -> LoopDisks.whyUnavailable();
-            case "disk-corrupt", SystemNemeses.DISK_TRUNCATE, SystemNemeses.ROLLING_OUTAGE ->
-                servers < 3 ? "it hits a minority, so it needs at least three servers" : "";
-            case SystemNemeses.ROLLING_UPGRADE -> hasUpgrade() ? "" : "add upgrade to " + system.file();
-            default ->
-                SystemFile.IMPOSSIBLE_FAULTS.contains(kind) ? "no described system can get it, so remove it" : "";
+        return switch (kind.family()) {
+            case CLOCK -> new FaketimeClocks().problem();
+            case LINK -> network == NetworkKind.PROXY ? "" : PacketRelay.whyUnavailable();
+            case PACKET ->
+                network == NetworkKind.PROXY ? "it needs --network namespaces" : PacketRelay.whyUnavailable();
+            case POWER_LOSS -> LoopDisks.whyImpossible(new Fault.PowerLoss(Target.Group.ALL));
+            case DISK -> LoopDisks.whyUnavailable();
+            case DAMAGE, OUTAGE ->
+                servers < kind.minServers() ? "it hits a minority, so it needs at least three servers" : "";
+            case OPERATOR -> kind.has(Trait.NEEDS_UPGRADE) && !hasUpgrade() ? "add upgrade to " + system.file() : "";
+            case SERVICE, BAD_CLIENTS, KEYSPACE -> "the tester does not know the API of a described system";
+            case PARTITION, KILL, PAUSE -> "";
         };
     }
 
@@ -151,7 +160,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     public List<String> kinds(int servers) {
         var kinds = new LinkedHashSet<>(system.faults());
         if (kinds.isEmpty()) {
-            SystemFile.USUAL_FAULTS.stream()
+            NemesisCatalog.namesIn(Pool.SYSTEM_SEARCH).stream()
                     .filter(name -> whyOmitted(name, servers).isEmpty())
                     .forEach(kinds::add);
             if (system.allCommands().anyMatch(commands -> !commands.stop().isEmpty())) {
@@ -171,7 +180,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
 
     /** The usual kinds that {@link #kinds} omits although the file names none, each with the reason. */
     public List<String> omittedKinds(int servers) {
-        return SystemFile.USUAL_FAULTS.stream()
+        return NemesisCatalog.namesIn(Pool.SYSTEM_SEARCH).stream()
                 .filter(name ->
                         system.faults().isEmpty() && !whyOmitted(name, servers).isEmpty())
                 .map(name -> name + " (" + whyOmitted(name, servers) + ")")
@@ -181,17 +190,16 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     private String whyOmitted(String kind, int servers) {
         if (!Nemeses.canAffect(kind, servers)) {
             return "too few servers";
+        } else if (NemesisCatalog.has(kind, Trait.MIXED)) {
+            return "a mix of other kinds";
+        } else if (NemesisCatalog.has(kind, Trait.HALVES) && servers <= 3) {
+            return "the same as partition-one here";
+        } else if (NemesisCatalog.has(kind, Trait.NEEDS_LEADER) && system.leader() == null) {
+            return "the file has no leader";
+        } else if (NemesisCatalog.isOf(kind, Family.POWER_LOSS) && !system.namesItsDirectory()) {
+            return "durability was not tested, because the file names neither ${data} nor ${dir}";
         }
-        return switch (kind) {
-            case Nemeses.ANY_PARTITION -> "a mix of other kinds";
-            case "partition-half" -> servers <= 3 ? "the same as partition-one here" : "";
-            case "primaries" -> system.leader() == null ? "the file has no leader" : "";
-            case "power-loss", "power-loss-all" ->
-                system.namesItsDirectory()
-                        ? whyImpossible(kind, servers)
-                        : "durability was not tested, because the file names neither ${data} nor ${dir}";
-            default -> whyImpossible(kind, servers);
-        };
+        return whyImpossible(kind, servers);
     }
 
     /**
@@ -213,9 +221,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     }
 
     private static boolean isOfNetwork(String kind) {
-        return !Nemeses.canAffect(kind, 1)
-                || SystemFile.LINK_FAULTS.contains(kind)
-                || SystemFile.PACKET_FAULTS.contains(kind);
+        return NemesisCatalog.isOf(kind, Family.PARTITION, Family.OUTAGE, Family.LINK, Family.PACKET);
     }
 
     /** The faults of the runs that try all {@link #kinds}, if each takes effect at once. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.jepsen.net.Namespaces;
 import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a described system must do to be good. The tester is a process here, so that each test has its own environment and limits. */
@@ -33,7 +35,7 @@ class SystemVerdictIT {
     @BeforeEach
     void describeTheSystem() throws IOException {
         assumeTrue(Namespaces.problem().isEmpty(), Namespaces.problem());
-        for (String name : List.of("store.py", "client.py")) {
+        for (String name : List.of("store.py", "durable.py", "client.py")) {
             Files.copy(Path.of("src/test/resources/systems", name), directory.resolve(name));
         }
         Files.writeString(directory.resolve("system.yaml"), """
@@ -160,6 +162,62 @@ class SystemVerdictIT {
 
         assertStatus(1, "--nemesis none --time 1s");
         assertThat(output).contains("panic");
+    }
+
+    @ParameterizedTest
+    @Tag("root")
+    @CsvSource({"none, 0, took effect", "late-fsync, 1, violation", "id-without-fsync, 1, ended by itself"})
+    void powerLossKeepsOnlyWhatTheServerHadFsynced(String bug, int status, String text) throws Exception {
+        assumeTrue(LoopDisks.whyUnavailable().isEmpty(), LoopDisks.whyUnavailable());
+        describeRegisters(bug);
+
+        assertStatus(status, "--nemesis power-loss-all --time 10s --runs " + (status == 0 ? 1 : 10));
+
+        assertThat(output).contains(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"crashes-at-stop, 1, crashed with SIGSEGV", "fails-at-stop, 0, warning: n1 ended with exit status 3"})
+    void uncleanStopIsInTheVerdict(String bug, int status, String text) throws Exception {
+        describeRegisters(bug);
+
+        assertStatus(status, "--time 3s" + schedule("1500ms graceful-stop start at S1"));
+
+        assertThat(output).contains(text);
+    }
+
+    @Test
+    void serverThatOnlyLagsHasLostNothing() throws Exception {
+        describeRegisters("lags");
+
+        assertStatus(1, "--nemesis none --time 2s");
+
+        assertThat(output).doesNotContain("lost");
+        assertThat(directory.resolve("report/index.html")).content().contains("system.yaml: lin-kv under");
+    }
+
+    @Test
+    void serverIsNotBlamedForLibfaketime() throws Exception {
+        assumeTrue(new FaketimeClocks().problem().isEmpty(), "needs libfaketime");
+        describeRegisters("needs-the-real-clock");
+
+        assertStatus(JepsenLite.UNKNOWN, "--time 2s" + schedule("500ms clock-jump start clock-jump S1 10ms"));
+
+        assertThat(output).contains("do not work with libfaketime");
+    }
+
+    private void describeRegisters(String bug) throws IOException {
+        environment.put("BUG", bug);
+        Files.writeString(directory.resolve("system.yaml"), """
+                servers: 1
+                ports: 7000
+                start: python3 durable.py ${data} ${port}
+                ready: {logs: serving}
+                bootstrap: echo nothing
+                client: python3 client.py ${address} ${port}
+                workload: lin-kv
+                fault-interval: 1s
+                """);
     }
 
     private String schedule(String steps) throws IOException {

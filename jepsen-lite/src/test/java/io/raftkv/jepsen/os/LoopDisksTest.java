@@ -8,7 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +90,19 @@ class LoopDisksTest {
         disks.free(disk);
         disks.cutPower(disk);
         assertThat(Files.write(disk.resolve("large"), new byte[1 << 20])).hasSize(1 << 20);
+    }
+
+    @Test
+    void stalledDiskFinishesAnFsyncOnlyAfterwards() throws Exception {
+        durable("log");
+        assertThat(disks.stall(disk, Duration.ofHours(1))).isTrue();
+        var write = new FutureTask<>(() -> durable("late"));
+        Thread.ofPlatform().start(write);
+
+        assertThatThrownBy(() -> write.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        disks.free(disk);
+
+        assertThat(write.get()).hasContent("durable");
     }
 
     @Test

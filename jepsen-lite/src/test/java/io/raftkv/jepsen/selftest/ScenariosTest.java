@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.v3electionpb.LeaderRequest;
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedRun;
 import io.raftkv.jepsen.sim.SimulatedServers;
@@ -65,6 +66,17 @@ class ScenariosTest {
                         : request);
         assertThat(new ClusterScenarios(forgetful).secondCrash().orElseThrow())
                 .contains("but its write was acknowledged");
+    }
+
+    @Test
+    void secondCrashWithoutAnAcknowledgedWriteIsNotCounted() {
+        var refusing = ground(
+                1,
+                request -> request instanceof PutRequest put
+                        ? put.toBuilder().clearKey().build()
+                        : request);
+
+        assertThat(new ClusterScenarios(refusing).judgeSecondCrash()).containsInstanceOf(Verdict.Unknown.class);
     }
 
     @Test

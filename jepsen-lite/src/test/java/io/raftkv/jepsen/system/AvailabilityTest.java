@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AvailabilityTest {
 
@@ -33,7 +35,8 @@ class AvailabilityTest {
                         new History(events),
                         Stream.concat(
                                         Stream.of(more),
-                                        Stream.of(new Period(10 * SECOND, absentUntil * SECOND, List.of("n1"))))
+                                        Stream.of(new Period(
+                                                10 * SECOND, absentUntil * SECOND, List.of("n1"), List.of("n1"))))
                                 .toList());
     }
 
@@ -56,13 +59,44 @@ class AvailabilityTest {
 
     @Test
     void anOutageThatWasSurvivedDoesNotHideAnotherOfTheSameServer() {
-        assertThat(check(14, 30, "n2", new Period(0, 4 * SECOND, List.of("n1"))))
+        assertThat(check(14, 30, "n2", new Period(0, 4 * SECOND, List.of("n1"), List.of("n1"))))
                 .isInstanceOf(Verdict.Unknown.class);
     }
 
     @Test
     void serversThatNobodyAskedAreNotAccused() {
         assertThat(check(20, 30, "n1")).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void writesAtAServerThatIsCutOffDoNotCount() {
+        assertThat(check(20, 0, "n1")).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"the value is 7, true", "no leader, false"})
+    void failedComparisonIsACorrectAnswer(String errorDuringTheFault, boolean isGood) {
+        var events = new ArrayList<Event>();
+        for (long second = 0; second < 30; second++) {
+            if (second == 10) {
+                events.add(new Event(second * SECOND, Event.NEMESIS, EventType.INFO, "kill", null, null, null));
+            }
+            String error = second == 0 ? null : second < 10 ? "the value is 1" : errorDuringTheFault;
+            events.add(new Event(second * SECOND, 0, EventType.INVOKE, "cas", "k", List.of(0, 1), null, "n2"));
+            events.add(new Event(
+                    second * SECOND,
+                    0,
+                    error == null ? EventType.OK : EventType.FAIL,
+                    "cas",
+                    "k",
+                    List.of(0, 1),
+                    error,
+                    "n2"));
+        }
+        var period = new Period(10 * SECOND, 25 * SECOND, List.of("n1"), List.of());
+
+        assertThat(new Availability(Duration.ofSeconds(5), List.of("n1")).check(new History(events), List.of(period)))
+                .isInstanceOf(isGood ? Verdict.Valid.class : Verdict.Invalid.class);
     }
 
     @Test

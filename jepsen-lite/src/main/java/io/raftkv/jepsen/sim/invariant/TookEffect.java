@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim.invariant;
 
+import io.raftkv.jepsen.nemesis.FaultTraits;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
@@ -78,21 +79,6 @@ public final class TookEffect {
 
     private static boolean hitsAnyServer(SimulatedCluster<?> cluster, Fault fault) {
         return switch (fault) {
-            case Fault.Kill(var target) -> hitsRunningServer(cluster, target);
-            case Fault.PowerLoss(var target) -> hitsRunningServer(cluster, target);
-            case Fault.TornWrite(var target) -> hitsRunningServer(cluster, target);
-            case Fault.Pause(var target) -> hitsRunningServer(cluster, target);
-            case Fault.SnapshotNow(var target) -> hitsRunningServer(cluster, target);
-            case Fault.ClockDrift(var target, var parts) -> hits(cluster, target);
-            case Fault.ClockJump(var target, var by) -> hits(cluster, target);
-            case Fault.ClockFreeze(var target) -> hits(cluster, target);
-            case Fault.ClockStrobe(var target, var by, var every) -> hits(cluster, target);
-            case Fault.DiskSlow(var target, var perForce) -> hits(cluster, target);
-            case Fault.DiskFull(var target, var freeBytes) -> hits(cluster, target);
-            case Fault.DiskError(var target) -> hits(cluster, target);
-            case Fault.DiskErrorOnce(var target) -> hits(cluster, target);
-            case Fault.DiskLie(var target) -> hits(cluster, target);
-            case Fault.DiskCorrupt(var target, var path) -> hits(cluster, target);
             case Fault.TransferLeadership transfer -> !cluster.leaders().isEmpty();
             case Fault.Members change -> members(cluster).isPresent();
             case Fault.Partition(var kind, var order) ->
@@ -101,21 +87,12 @@ public final class TookEffect {
                 !kind.cut(cluster, order).isEmpty();
             case Fault.Links links -> cluster.ids().size() > 1;
             case Fault.OneLink link -> true;
-            case Fault.Restart restart -> false;
-            case Fault.Resume resume -> false;
-            case Fault.Rebuild rebuild -> false;
-            case Fault.HealNetwork heal -> false;
-            case Fault.HealClock heal -> false;
-            case Fault.HealDisk heal -> false;
-            case Fault.OfService service -> false;
+            default -> {
+                var traits = FaultTraits.of(fault);
+                Target target = traits.target();
+                yield target != null
+                        && target.in(cluster).stream().anyMatch(id -> traits.isOfMachine() || cluster.isRunning(id));
+            }
         };
-    }
-
-    private static boolean hits(SimulatedCluster<?> cluster, Target target) {
-        return !target.in(cluster).isEmpty();
-    }
-
-    private static boolean hitsRunningServer(SimulatedCluster<?> cluster, Target target) {
-        return target.in(cluster).stream().anyMatch(cluster::isRunning);
     }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -31,8 +32,10 @@ import java.util.stream.Stream;
  *
  * @param leader at the beginning of the scenario
  * @param followers the other voters, at least one
+ * @param hasChecked set when a scenario has come far enough to judge an answer
  */
-record ScenarioCluster(Simulation simulation, SimulatedServers servers, long leader, List<Long> followers) {
+record ScenarioCluster(
+        Simulation simulation, SimulatedServers servers, long leader, List<Long> followers, AtomicBoolean hasChecked) {
 
     /** Only scenarios write it. */
     static final String KEY = "drill";
@@ -59,7 +62,7 @@ record ScenarioCluster(Simulation simulation, SimulatedServers servers, long lea
                         || followers.isEmpty()
                         || !members.voters().stream().allMatch(cluster::isRunning)
                 ? Optional.empty()
-                : Optional.of(new ScenarioCluster(simulation, servers, leader, followers));
+                : Optional.of(new ScenarioCluster(simulation, servers, leader, followers, new AtomicBoolean()));
     }
 
     /** Runs a scenario on three new servers. An exception of a server is a violation. */

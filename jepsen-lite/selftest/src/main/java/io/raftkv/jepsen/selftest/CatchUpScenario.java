@@ -55,6 +55,7 @@ record CatchUpScenario(ScenarioCluster tested) {
         if (tested.await(store.range(Etcd.get(KEY))).isEmpty()) {
             return Optional.empty();
         }
+        tested.hasChecked().set(true);
         boolean hasWon = tested.await(turn).isPresent();
         if (hasWon) {
             var unused = tested.await(news);

@@ -59,6 +59,16 @@ final class SequenceWorld implements World, Retelling {
     }
 
     @Override
+    public boolean needsConfirmation() {
+        return true;
+    }
+
+    @Override
+    public boolean canBeShrunk() {
+        return false;
+    }
+
+    @Override
     public void runClientsAndFaults() {
         worker.begin(plan.spec().sequence(), plan.spec().seed());
         do {

@@ -9,6 +9,7 @@ import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.run.Extension;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.sequence.PeerNetwork;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The process of a {@link WorkerMain}. It starts with the first sequence and stays for the next ones, because a new JVM needs several
  * times as long for them. For one sequence at a time.
  */
-public final class Worker implements AutoCloseable {
+public final class Worker implements Extension.SequenceRunner {
 
     /** The variable in which {@code .ci/coverage/run} gives the flag for JaCoCo's agent. */
     static final String COVERAGE_AGENT = "JEPSEN_COVERAGE_AGENT";
@@ -79,6 +80,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Builds the library for virtual time. Returns why this machine cannot run sequences; empty if it can. */
+    @Override
     public String prepare() {
         if (!System.getProperty("os.name", "").equals("Linux")) {
             return "sequences need Linux";
@@ -115,6 +117,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /** The world for a test of a {@link SequenceKind}. */
+    @Override
     public World open(Plan plan, Consumer<String> progress) {
         StaleDirectories.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
         return new SequenceWorld(plan, this, progress);

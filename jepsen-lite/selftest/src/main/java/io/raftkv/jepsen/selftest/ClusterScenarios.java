@@ -63,7 +63,7 @@ final class ClusterScenarios {
     private static final int RUNS_PER_LAST_SCENARIO = 12;
 
     /** The first ones may time out in an election. */
-    private static final int READS_AFTER_CRASH = 5;
+    private static final int ATTEMPTS = 5;
 
     /** Refusals that say something about the data, and are therefore answers. */
     private static final Set<String> TELLING_REFUSALS = Set.of(Accounts.NOT_ENABLED, ElectionChecker.NO_LEADER);
@@ -110,22 +110,32 @@ final class ClusterScenarios {
         if (tested.followers().size() < 2) {
             return Optional.empty();
         }
-        return end(
-                switch (random.nextInt(RUNS_PER_LAST_SCENARIO)) {
-                    case 0 -> new MemberScenario(tested, random, /* asksLeader= */ false).run();
-                    case 1 -> new CatchUpScenario(tested).run();
-                    case 2, 3 -> new MemberScenario(tested, random, /* asksLeader= */ true).run();
-                    case 4, 5, 6, 7 -> secondCrash();
-                    default -> Optional.empty();
-                });
+        return switch (random.nextInt(RUNS_PER_LAST_SCENARIO)) {
+            case 0 -> end(new MemberScenario(tested, random, /* asksLeader= */ false).run());
+            case 1 -> end(new CatchUpScenario(tested).run());
+            case 2, 3 -> end(new MemberScenario(tested, random, /* asksLeader= */ true).run());
+            case 4, 5, 6, 7 ->
+                cluster.ids().stream().anyMatch(cluster::isDiskToBlame) ? Optional.empty() : judgeSecondCrash();
+            default -> Optional.empty();
+        };
+    }
+
+    /** Empty only if a write was read back. */
+    Optional<Verdict> judgeSecondCrash() {
+        return end(secondCrash())
+                .or(() -> tested.hasChecked().get()
+                        ? Optional.empty()
+                        : Optional.of(new Verdict.Unknown(
+                                "no write was acknowledged before the second crash, so nothing was read back")));
     }
 
     /** The servers have worked since their recovery. Whatever that has left on their disks must survive a power loss of all. */
     Optional<String> secondCrash() {
-        if (cluster.ids().stream().anyMatch(cluster::isDiskToBlame)) {
-            return Optional.empty();
-        }
-        var written = tested.answerTo(tested.leader(), store -> store.put(Etcd.put(KEY, "4")));
+        var written = Stream.generate(() -> tested.answerTo(tested.leader(), store -> store.put(Etcd.put(KEY, "4"))))
+                .limit(ATTEMPTS)
+                .flatMap(Optional::stream)
+                .findFirst();
+        tested.hasChecked().set(written.isPresent());
         cluster.trace().note(simulation.now(), "all servers lose power");
         cluster.ids().forEach(cluster::crash);
         cluster.ids().forEach(cluster::restart);
@@ -140,15 +150,15 @@ final class ClusterScenarios {
 
     private Optional<String> lostWrite(long server, long revision) {
         var answer = Stream.generate(() -> tested.answerTo(server, store -> store.range(Etcd.get(KEY))))
-                .limit(READS_AFTER_CRASH)
+                .limit(ATTEMPTS)
                 .flatMap(Optional::stream)
                 .findFirst();
         if (answer.isEmpty()) {
             return Optional.of("after a power loss of all servers, S" + server
-                    + " should serve again, but answered none of " + READS_AFTER_CRASH + " reads");
+                    + " should serve again, but answered none of " + ATTEMPTS + " reads");
         }
         return answer.map(read -> read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision())
-                .filter(found -> found != revision)
+                .filter(found -> found < revision) // an earlier attempt may be applied later
                 .map(found -> "after a power loss of all servers, S" + server + " has the key " + KEY
                         + " from revision " + found + ", but its write was acknowledged with revision " + revision);
     }
@@ -176,6 +186,7 @@ final class ClusterScenarios {
         if (tested.answerTo(leader, store -> store.put(Etcd.put(KEY, "1"))).isEmpty() || !cluster.isRunning(isolated)) {
             return Optional.empty();
         }
+        tested.hasChecked().set(true);
         var requests = linearizableRequests(servers.store(isolated));
         simulation.runFor(StablePeriod.INTERVAL);
         return requests.entrySet().stream()
@@ -288,8 +299,9 @@ final class ClusterScenarios {
         simulation.runUntil(() -> !cluster.leaders().isEmpty(), TIMEOUT);
         simulation.runFor(Duration.ofSeconds(1));
         var renewal = Etcd.keepAlive(granted.get().getID());
-        return tested.answerTo(leader, store -> store.keepAlive(renewal))
-                .filter(renewed -> renewed.getTTL() <= 0)
+        var answer = tested.answerTo(leader, store -> store.keepAlive(renewal));
+        tested.hasChecked().set(answer.isPresent());
+        return answer.filter(renewed -> renewed.getTTL() <= 0)
                 .filter(ended -> simulation.now() - begun < OUTAGE.plus(TIMEOUT).toNanos())
                 .map(ended -> "a lease of " + LEASE.toSeconds() + " s ended in an outage of " + OUTAGE.toSeconds()
                         + " s, during which there was no leader to renew it")

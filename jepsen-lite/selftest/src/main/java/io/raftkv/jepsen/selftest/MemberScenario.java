@@ -136,6 +136,7 @@ final class MemberScenario {
         if (answer.isEmpty()) {
             return answer;
         }
+        tested.hasChecked().set(true);
         String made = "S" + asked + " reported " + method.getBareMethodName() + " as made, but ";
         if (!isMade.test(shown.apply(answer.get()))) {
             wrong = made + "the members in its answer do not show the change: " + textOf(shown.apply(answer.get()));

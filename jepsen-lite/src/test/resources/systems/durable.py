@@ -1,0 +1,60 @@
+"""Registers in a file with fsync, on one server. BUG names a model-written bug or habit."""
+import json
+import os
+import signal
+import socketserver
+import sys
+import threading
+import time
+
+data, port = sys.argv[1:]
+bug = os.environ.get("BUG", "")
+log = open(data + "/log", "a+", buffering=1)
+if bug == "id-without-fsync":
+    if not os.path.exists(data + "/id"):
+        with open(data + "/id", "w") as file:
+            file.write("7")
+    int(open(data + "/id").read())
+os.fsync(os.open(data, os.O_RDONLY))
+log.seek(0)
+writes = [(0.0, *json.loads(line)) for line in log]
+lock = threading.Lock()
+
+
+def value(key: int, age: int) -> object:
+    if bug == "needs-the-real-clock" and "faketime" in os.environ.get("LD_PRELOAD", "") and len(writes) % 2:
+        return -1
+    return next((new for at, same, new in reversed(writes) if same == key and at <= time.time() - age), None)
+
+
+def perform(request: dict) -> dict:
+    key, new = request["key"], request.get("to", request.get("value"))
+    if request["type"] == "read":
+        return {"type": "ok", "value": value(key, 3 if bug == "lags" else 0)}
+    if request["type"] == "cas" and value(key, 0) != request["from"]:
+        return {"type": "fail", "error": "another value"}
+    writes.append((time.time(), key, new))
+    log.write(json.dumps([key, new]) + "\n")
+    if bug != "late-fsync":
+        os.fsync(log.fileno())
+    return {"type": "ok"}
+
+
+class Handler(socketserver.StreamRequestHandler):
+    def handle(self) -> None:
+        for line in self.rfile:
+            with lock:
+                before = len(writes)
+                self.wfile.write(json.dumps(perform(json.loads(line))).encode() + b"\n")
+                if len(writes) > before:
+                    os.fsync(log.fileno())
+
+
+if bug == "crashes-at-stop":
+    signal.signal(signal.SIGTERM, lambda *_: os.kill(os.getpid(), signal.SIGSEGV))
+if bug == "fails-at-stop":
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(3))
+socketserver.ThreadingTCPServer.allow_reuse_address = True
+server = socketserver.ThreadingTCPServer(("", int(port)), Handler)
+print("serving", flush=True)
+server.serve_forever()
