@@ -105,10 +105,10 @@ final class Episodes {
     }
 
     static Episode flapping(RandomGenerator random, Victims victims) {
-        var kinds = PartitionKind.values();
+        var kinds = PartitionKind.drawn();
         var every = Duration.ofMillis(random.nextLong(10, 1_000));
         return Episode.of(
-                new Fault.Flapping(every, kinds[random.nextInt(kinds.length)], victims.order()), HEAL_NETWORK);
+                new Fault.Flapping(every, kinds.get(random.nextInt(kinds.size())), victims.order()), HEAL_NETWORK);
     }
 
     static Episode lateMessages(RandomGenerator random, Victims victims) {

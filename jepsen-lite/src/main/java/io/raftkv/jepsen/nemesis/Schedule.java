@@ -59,7 +59,7 @@ public record Schedule(List<Step> steps) {
                 continue;
             }
             try {
-                steps.add(Step.parse(line));
+                expandGroups(line).map(Step::parse).forEach(steps::add);
             } catch (IllegalArgumentException malformed) {
                 throw new IllegalArgumentException("line " + number + ": " + malformed.getMessage(), malformed);
             }
@@ -192,5 +192,20 @@ public record Schedule(List<Step> steps) {
     @Override
     public String toString() {
         return steps.stream().map(Step::toString).collect(Collectors.joining("\n"));
+    }
+
+    /** Turns {@code partition S1,S2 S3,S4} into one line for each group, which cuts it off from all other servers. */
+    private static Stream<String> expandGroups(String line) {
+        var words = List.of(line.replaceAll("\\s*,\\s*", ",").split("\\s+"));
+        if (words.size() < 5 || !words.get(3).equals("partition")) {
+            return Stream.of(line);
+        }
+        var groups = words.subList(4, words.size());
+        var named = List.of(String.join(",", groups).split(",", -1));
+        if (Set.copyOf(named).size() < named.size()) {
+            throw new IllegalArgumentException("'" + line + "' names a server twice; put each into one group");
+        }
+        return groups.stream()
+                .map(group -> String.join(" ", words.subList(0, 3)) + " partition-group " + group.replace(',', ' '));
     }
 }

@@ -9,6 +9,7 @@ import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.EchoChecker;
 import io.raftkv.jepsen.checker.EventualSetChecker;
 import io.raftkv.jepsen.checker.SequentialChecker;
+import io.raftkv.jepsen.checker.SetChecker;
 import io.raftkv.jepsen.checker.UniqueIdsChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads for programs, with Maelstrom's names and messages. */
@@ -56,6 +58,11 @@ public final class NodeWorkloads {
                     "polls of logs with offsets skip, reorder and lose nothing",
                     (spec, program) -> new KafkaWorkload(program)));
 
+    /** Not for programs, because Maelstrom has no messages for them. */
+    private static final List<Entry> OF_SYSTEMS = List.of(
+            new Entry("set", "additions and reads are linearizable", (spec, program) -> new StrictSet(Spreading.set())),
+            new Entry("lock", "no former holder of a lock can write", (spec, program) -> new FencedLockWorkload()));
+
     private NodeWorkloads() {}
 
     /** The names, each with one line about what must hold. */
@@ -71,7 +78,7 @@ public final class NodeWorkloads {
      * @throws IllegalArgumentException if there is none of this name
      */
     public static NodeWorkload create(TestSpec spec, NodeProgram program) {
-        return ALL.stream()
+        return Stream.concat(ALL.stream(), OF_SYSTEMS.stream())
                 .filter(entry -> entry.name().equals(spec.workload()))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -109,6 +116,28 @@ public final class NodeWorkloads {
         @Override
         public boolean isReplicated() {
             return false;
+        }
+    }
+
+    private record StrictSet(Spreading requests) implements NodeWorkload {
+        @Override
+        public NodeRequest next(Turn turn) {
+            return requests.next(turn);
+        }
+
+        @Override
+        public NodeRequest nextOfReader(Turn turn) {
+            return requests.read("read", null);
+        }
+
+        @Override
+        public List<NodeRequest> finalRequests(String node) {
+            return List.of(requests.read("read", null));
+        }
+
+        @Override
+        public Checker checker() {
+            return new SetChecker();
         }
     }
 

@@ -42,6 +42,11 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
      * @throws IllegalArgumentException if it has no program, or its workload or a fault does not exist for programs
      */
     public static void check(Plan plan) {
+        var known = NodeWorkloads.descriptions().keySet();
+        if (!known.contains(plan.spec().workload())) {
+            throw new IllegalArgumentException("there is no workload '"
+                    + plan.spec().workload() + "' for programs, only " + String.join(", ", known));
+        }
         NodeWorkloads.create(plan.spec(), programOf(plan.spec()));
         for (Nemesis nemesis : Nemeses.parse(plan.spec().nemesis())) {
             if (!nemeses().contains(nemesis.name())) {

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.nemesis.NemesisKind.Family;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.PartitionKind;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ final class FaultEffects {
             cutting.remove(step.nemesis());
             degrading.remove(step.nemesis());
             disturbingClients.remove(step.nemesis());
-        } else if (counts(step)) {
+        } else if (counts(step) && !isFurtherGroup(step)) {
             effects.computeIfAbsent(step.nemesis(), name -> new CopyOnWriteArrayList<>())
                     .add(false);
         }
@@ -62,6 +63,13 @@ final class FaultEffects {
                 own.set(index, true);
             }
         });
+    }
+
+    /** The groups of one partition count as one fault. */
+    private boolean isFurtherGroup(Step step) {
+        return step.fault() instanceof Fault.Partition cut
+                && cut.kind() == PartitionKind.PARTITION_GROUP
+                && cutting.contains(step.nemesis());
     }
 
     /** False for steps that only prepare a fault or repair it. */

@@ -36,8 +36,16 @@ import java.util.stream.Stream;
 @Internal
 public final class SystemFile {
     /** The workloads of programs that make sense for a server. */
-    public static final List<String> WORKLOADS =
-            List.of("lin-kv", "g-set", "g-counter", "pn-counter", "txn-list-append", "txn-rw-register", "unique-ids");
+    public static final List<String> WORKLOADS = List.of(
+            "lin-kv",
+            "g-set",
+            "g-counter",
+            "pn-counter",
+            "txn-list-append",
+            "txn-rw-register",
+            "unique-ids",
+            "set",
+            "lock");
 
     /** The most servers of a test. */
     public static final int MAX_SERVERS = 9;
@@ -329,12 +337,16 @@ public final class SystemFile {
         } else if (workload.equals("lin-kv") && claim.text().strip().equalsIgnoreCase("sequential")) {
             return ConsistencyModel.SEQUENTIAL;
         }
-        String checked =
-                workload.equals("lin-kv") ? "linearizable" : workload.equals("unique-ids") ? "unique" : "eventual";
+        String checked = switch (workload) {
+            case "lin-kv", "set" -> "linearizable";
+            case "unique-ids" -> "unique";
+            case "lock" -> "fenced";
+            default -> "eventual";
+        };
         if (!claim.text().strip().equalsIgnoreCase(checked)) {
             throw claim.wrong("is '" + claim.text() + "', but the workload " + workload + " checks '" + checked
                     + (workload.equals("lin-kv") ? "' or 'sequential" : "")
-                    + "': write that, or choose another workload");
+                    + "': write that, or choose another workload" + (workload.equals("g-set") ? ", such as set" : ""));
         }
         return ConsistencyModel.STRICT_SERIALIZABLE;
     }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * can write.
  *
  * <p>{@code acquire} answers a token, which is higher than all earlier ones. {@code write} with a token answers the
- * token of the previous write, or nil if there was none. {@code release} of a token releases the lock. The {@link
+ * token of the previous write, or nil if there was none. {@code release} of a token releases the lock, and {@code read} is ignored.
+ * The {@link
  * HandoverChecker} judges its own operations.
  */
 public final class FencingChecker implements Checker {
@@ -56,6 +57,7 @@ public final class FencingChecker implements Checker {
             switch (arguments.function()) {
                 case "acquire",
                         "release",
+                        "read",
                         HandoverChecker.HAND_OVER,
                         HandoverChecker.SETTLE,
                         HandoverChecker.GIVE_UP -> {}

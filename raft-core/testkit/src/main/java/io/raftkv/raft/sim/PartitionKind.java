@@ -2,6 +2,7 @@ package io.raftkv.raft.sim;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -30,7 +31,9 @@ public enum PartitionKind {
     ONE_WAY_DEAF,
 
     /** Each of the chosen servers is isolated; meant for the leaders. */
-    PRIMARIES;
+    PRIMARIES,
+    /** The chosen servers and the rest cannot reach each other. Only for written schedules. */
+    PARTITION_GROUP;
 
     /** The links to cut now. The servers of {@code order} come first, followed by all others. */
     public Set<Link> cut(Cluster cluster, List<Target> order) {
@@ -48,7 +51,17 @@ public enum PartitionKind {
             case ONE_WAY_MUTE -> Partitions.oneWay(all.subList(0, 1), all);
             case ONE_WAY_DEAF -> Partitions.oneWay(all, all.subList(0, 1));
             case PRIMARIES -> Partitions.primaries(chosen, all);
+            case PARTITION_GROUP -> {
+                Set<Link> links = Partitions.primaries(chosen, all);
+                links.removeIf(link -> chosen.contains(link.from()) && chosen.contains(link.to()));
+                yield links;
+            }
         };
+    }
+
+    /** The kinds among which random faults choose. */
+    public static List<PartitionKind> drawn() {
+        return List.copyOf(EnumSet.range(PARTITION_ONE, PRIMARIES));
     }
 
     static boolean isKind(String text) {

@@ -96,7 +96,7 @@ public final class RandomFaults {
     private Fault ofNetwork() {
         return switch (random.nextInt(9)) {
             case 0, 1, 2 -> partition();
-            case 3 -> new Fault.Flapping(millis(10, 500), oneOf(List.of(PartitionKind.values())), shuffled());
+            case 3 -> new Fault.Flapping(millis(10, 500), oneOf(PartitionKind.drawn()), shuffled());
             case 4 -> new Fault.Links(badConditions());
             case 5 -> new Fault.OneLink(new Link(oneOf(servers), oneOf(servers)), badConditions());
             default -> new Fault.HealNetwork();
@@ -105,7 +105,7 @@ public final class RandomFaults {
 
     private Fault partition() {
         List<Target> order = random.nextInt(3) == 0 ? List.of(Group.LEADERS) : shuffled();
-        return new Fault.Partition(oneOf(List.of(PartitionKind.values())), order);
+        return new Fault.Partition(oneOf(PartitionKind.drawn()), order);
     }
 
     private LinkConditions badConditions() {
