@@ -38,6 +38,7 @@
     <module>raft-core/explorer</module>
     <module>kv-client</module>
     <module>kv-server</module>
+    <module>kv-server/junit</module>
     <module>jepsen-lite/checker</module>
     <module>jepsen-lite/model-checker</module>
     <module>jepsen-lite/interleavings</module>

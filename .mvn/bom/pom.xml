@@ -66,6 +66,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftkv</groupId>
+        <artifactId>kv-server-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
         <artifactId>jepsen-lite</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -101,6 +101,22 @@
         <include>jepsen-lite/bin</include>
         <include>jepsen-lite/bin/jepsen-lite</include>
         <include>jepsen-lite/examples</include>
+        <include>jepsen-lite/examples/application</include>
+        <include>jepsen-lite/examples/application/cluster_test.go</include>
+        <include>jepsen-lite/examples/application/conftest.py</include>
+        <include>jepsen-lite/examples/application/go.mod</include>
+        <include>jepsen-lite/examples/application/pom.xml</include>
+        <include>jepsen-lite/examples/application/src</include>
+        <include>jepsen-lite/examples/application/src/main</include>
+        <include>jepsen-lite/examples/application/src/main/java</include>
+        <include>jepsen-lite/examples/application/src/main/java/example</include>
+        <include>jepsen-lite/examples/application/src/main/java/example/Worker.java</include>
+        <include>jepsen-lite/examples/application/src/test</include>
+        <include>jepsen-lite/examples/application/src/test/java</include>
+        <include>jepsen-lite/examples/application/src/test/java/example</include>
+        <include>jepsen-lite/examples/application/src/test/java/example/WorkerTest.java</include>
+        <include>jepsen-lite/examples/application/test_worker.py</include>
+        <include>jepsen-lite/examples/application/worker_test.go</include>
         <include>jepsen-lite/examples/ci</include>
         <include>jepsen-lite/examples/go</include>
         <include>jepsen-lite/examples/java</include>
@@ -224,6 +240,8 @@
         <include>jepsen-lite/examples/systems/README.md</include>
         <include>jepsen-lite/examples/systems/etcd</include>
         <include>jepsen-lite/examples/systems/etcd/client.py</include>
+        <include>jepsen-lite/examples/systems/etcd/lock.py</include>
+        <include>jepsen-lite/examples/systems/etcd/lock.yaml</include>
         <include>jepsen-lite/examples/systems/etcd/operations.yaml</include>
         <include>jepsen-lite/examples/systems/etcd/raft-kv.yaml</include>
         <include>jepsen-lite/examples/systems/etcd/system.yaml</include>

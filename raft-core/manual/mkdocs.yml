@@ -97,6 +97,7 @@ nav:
       - jepsen-lite/README.md
       - jepsen-lite/docs/first-test.md # task
       - jepsen-lite/docs/modes.md
+      - jepsen-lite/docs/application.md
       - Guides:
           - jepsen-lite/docs/real-servers.md # task
           - jepsen-lite/docs/power-loss.md # task

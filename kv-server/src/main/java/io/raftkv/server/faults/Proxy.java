@@ -15,6 +15,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Forwards connections, each through two {@link Wire}s, one for each direction. */
 public final class Proxy implements AutoCloseable {
@@ -37,6 +38,16 @@ public final class Proxy implements AutoCloseable {
      * @throws IllegalStateException if that fails
      */
     public InetSocketAddress open(InetSocketAddress listen, InetSocketAddress target, Wire there, Wire back) {
+        return open(listen, target, there, back, () -> NOTHING_YET);
+    }
+
+    /** The same with a further handler for each accepted connection, which sees the data of both directions. */
+    public InetSocketAddress open(
+            InetSocketAddress listen,
+            InetSocketAddress target,
+            Wire there,
+            Wire back,
+            Supplier<ChannelHandler> observer) {
         var bound = new ServerBootstrap()
                 .group(loops)
                 .channel(NioServerSocketChannel.class)
@@ -46,6 +57,7 @@ public final class Proxy implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel accepted) {
+                        accepted.pipeline().addLast(observer.get());
                         passOn(accepted, target, there, back);
                     }
                 })

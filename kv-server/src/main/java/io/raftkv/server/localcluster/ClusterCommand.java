@@ -1,11 +1,15 @@
 package io.raftkv.server.localcluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftkv.client.ctl.BadUsage;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +45,8 @@ public final class ClusterCommand implements Callable<Integer> {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            defaultValue = ProcessCluster.DEFAULT_DIRECTORY,
+            defaultValue =
+                    "${env:" + TemporaryCluster.DIRECTORY_VARIABLE + ":-" + ProcessCluster.DEFAULT_DIRECTORY + "}",
             scope = ScopeType.INHERIT,
             description = "The directory for data and logs. Default: ${DEFAULT-VALUE}")
     private Path dataDir = Path.of("");
@@ -55,6 +60,9 @@ public final class ClusterCommand implements Callable<Integer> {
             description = "The first port; each server uses the next two ports. Default: 2379 and 2380, 22379 and "
                     + "22380, 32379 and 32380, as in etcd's example")
     private @Nullable Integer basePort;
+
+    @Option(names = "--free-ports", description = "Choose ports that are free; status shows them.")
+    private boolean freePorts;
 
     @Option(names = "--detach", description = "Exit when the cluster is ready, and leave it running.")
     private boolean detach;
@@ -129,6 +137,7 @@ public final class ClusterCommand implements Callable<Integer> {
         }
         Objects.requireNonNull(commandLine.getSubcommands().get("clock"))
                 .setUnmatchedOptionsArePositionalParams(true); // -2s
+        Objects.requireNonNull(commandLine.getSubcommands().get("exec")).setStopAtPositional(true);
         return commandLine.execute(arguments);
     }
 
@@ -200,13 +209,68 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     @Command(description = "Shows the process, role and log of each server, and the faults in force.")
-    int status() {
+    int status(@Option(names = "--json", description = "Print the servers as JSON.") boolean isJson) {
         var state = cluster().state();
+        if (isJson) {
+            out.println(StatusTable.json(state, cluster().statuses()));
+            return OK;
+        }
         StatusTable.print(state, cluster().statuses(), out);
         if (SupervisorFile.read(dataDir).isPresent() && state.members().stream().anyMatch(state::isAlive)) {
             supervisor().send(List.of("faults")).lines().forEach(out::println);
         }
         return OK;
+    }
+
+    @Command(
+            description =
+                    "Runs a command with a temporary cluster, whose URLs are in ETCD_ENDPOINTS, and exits with its status.")
+    int exec(@Parameters(paramLabel = "COMMAND", arity = "1..*") List<String> command) throws InterruptedException {
+        try {
+            return temporary().exec(command);
+        } catch (IOException e) {
+            throw new StartRefusedException("exec: " + e.getMessage(), e);
+        }
+    }
+
+    @Command(
+            description =
+                    "Runs a temporary cluster until standard input ends. Answers each line there, a subcommand or 'events', in JSON.")
+    int pipe() {
+        try {
+            temporary()
+                    .pipe(
+                            new BufferedReader(new InputStreamReader(System.in, UTF_8)),
+                            new PrintStream(out, true, UTF_8));
+            return OK;
+        } catch (IOException e) {
+            throw new StartRefusedException("pipe: " + e.getMessage(), e);
+        }
+    }
+
+    private TemporaryCluster temporary() throws IOException {
+        return new TemporaryCluster(size == null ? DEFAULT_SIZE : size, page());
+    }
+
+    @Command(
+            description =
+                    "Prints the servers' URLs. With a name, prints URLs for one client, which isolate and slow then accept.")
+    int endpoints(@Parameters(paramLabel = "CLIENT", arity = "0..1") @Nullable String client) {
+        out.println(
+                client == null ? cluster().state().clientUrls() : supervisor().send(List.of("endpoints", client)));
+        return OK;
+    }
+
+    @Command(description = "Waits until a server leads a majority, and prints its name.")
+    int leader() {
+        return send(List.of("leader"));
+    }
+
+    @Command(
+            name = "lose-response",
+            description = "Executes a client's next request, but breaks its connection instead of answering.")
+    int loseResponse(@Parameters(paramLabel = "CLIENT") String client) {
+        return send(List.of("lose-response", client));
     }
 
     @Command(description = "Opens the live page in a browser, and prints its address.")
@@ -324,15 +388,18 @@ public final class ClusterCommand implements Callable<Integer> {
 
     /** Existing data determines the servers and their ports. Without data, the flags do. */
     private List<LocalMember> members(ClusterFile file) {
+        if (freePorts && basePort != null) {
+            throw new StartRefusedException("give either --free-ports or --base-port");
+        }
         int wantedSize = size == null ? DEFAULT_SIZE : size;
         var wanted = basePort == null ? LocalLayout.likeEtcd(wantedSize) : LocalLayout.from(basePort, wantedSize);
         var existing = file.read();
         if (existing.isEmpty()) {
-            return wanted;
+            return freePorts ? LocalLayout.onFreePorts(wantedSize) : wanted;
         }
         boolean chosen = size != null || basePort != null;
         var members = existing.get().members();
-        if (chosen && !members.equals(wanted)) {
+        if (chosen && (freePorts ? members.size() != wantedSize : !members.equals(wanted))) {
             throw new StartRefusedException("--data-dir " + dataDir + " contains a cluster of " + members.size()
                     + " servers with first port " + members.getFirst().clientPort()
                     + "; omit --size and --base-port to start it, or choose another --data-dir");

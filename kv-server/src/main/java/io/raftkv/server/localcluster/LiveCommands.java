@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -67,6 +68,8 @@ final class LiveCommands {
                 clients.fill(server(words), count);
                 yield count + " puts are acknowledged";
             }
+            case "endpoints" -> words.size() == 1 ? cluster.state().clientUrls() : endpointsOf(words.get(1));
+            case "leader" -> awaitLeader().name();
             case "faults" -> (String.join("\n", faults()) + (slowMotion.isOn() ? "\nslow motion is on" : "")).strip();
             default -> inject(words);
         };
@@ -75,7 +78,14 @@ final class LiveCommands {
     /** One fault at a time, because each changes the cluster's file or the network. */
     private synchronized String inject(List<String> words) {
         try {
+            var client = words.stream().skip(1).findFirst().flatMap(network::client);
+            if (client.isPresent()) {
+                return disturb(client.get(), words);
+            }
             return switch (words.getFirst()) {
+                case "lose-response" ->
+                    throw new StartRefusedException(
+                            "there is no such client; first give it endpoints, as in: endpoints A");
                 case "isolate" -> partition(List.of(word(words, 1)), true);
                 case "partition" -> partition(words.subList(1, words.size()), true);
                 case "partition-one-way" -> partition(words.subList(1, words.size()), false);
@@ -89,6 +99,73 @@ final class LiveCommands {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private String endpointsOf(String client) {
+        if (!client.matches("(?!(n?\\d+|leader|follower)$)\\w[\\w.-]{0,63}")) {
+            throw new StartRefusedException(
+                    "the name of a client must be a word that names no server, such as A or worker-1");
+        }
+        return network.openClient(client).endpoints();
+    }
+
+    private String disturb(ClientLink client, List<String> words) throws IOException {
+        String subject = "the client " + words.get(1);
+        return announce(
+                switch (words.getFirst()) {
+                    case "isolate" -> {
+                        client.cut();
+                        yield subject + " is cut off from all servers";
+                    }
+                    case "slow" -> {
+                        client.slow(duration(word(words, 2), LONGEST_DELAY, "a delay of up to 1m, such as 200ms"));
+                        yield "messages from and to " + subject + " take " + words.get(2) + " longer";
+                    }
+                    case "lose-response" -> {
+                        client.loseNextResponse();
+                        yield subject + " will lose its next response";
+                    }
+                    default ->
+                        throw new StartRefusedException(subject + " can get only isolate, slow and lose-response");
+                });
+    }
+
+    /** A leader that was just cut off still says that it leads, so this waits for one that a connected majority follows. */
+    LocalMember awaitLeader() {
+        int size = cluster.state().members().size();
+        return cluster.await(
+                "no server leads a majority",
+                statuses -> ClusterView.leader(statuses)
+                        .filter(leader -> size
+                                < 2
+                                        * statuses.entrySet().stream()
+                                                .filter(other -> other.getValue()
+                                                                .hasLeader()
+                                                        && other.getValue().term()
+                                                                == leader.getValue()
+                                                                        .term()
+                                                        && network.connects(leader.getKey(), other.getKey()))
+                                                .count())
+                        .map(Map.Entry::getKey));
+    }
+
+    /** Like {@link #execute}, but for a test: a role waits for an election, and a start for its server. */
+    String executeAndWait(List<String> words) {
+        String verb = words.getFirst();
+        if (words.size() < 2 || Set.of("resume", "endpoints").contains(verb)) {
+            return execute(words);
+        }
+        if (words.contains("leader") || words.contains("follower")) {
+            var unused = awaitLeader();
+        }
+        if (!Set.of("restart", "rebuild").contains(verb)) {
+            return execute(words);
+        }
+        LocalMember server = server(words);
+        String result = execute(List.of(verb, server.name()));
+        var unused = cluster.await(
+                server.name() + " does not answer", statuses -> Optional.ofNullable(statuses.get(server)));
+        return result;
     }
 
     private LocalMember server(List<String> words) {

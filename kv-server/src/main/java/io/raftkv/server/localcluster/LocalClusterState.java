@@ -72,4 +72,9 @@ record LocalClusterState(List<LocalMember> members, Map<String, LocalProcess> pr
                         + String.join(
                                 ", ", members.stream().map(LocalMember::name).toList()) + ", leader or follower"));
     }
+
+    /** The URLs of all servers, separated by commas. */
+    String clientUrls() {
+        return members.stream().map(LocalMember::clientUrl).collect(Collectors.joining(","));
+    }
 }

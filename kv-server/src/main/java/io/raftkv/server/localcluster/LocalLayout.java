@@ -1,5 +1,6 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.common.FreePorts;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,6 +35,15 @@ final class LocalLayout {
         }
         return IntStream.rangeClosed(1, size)
                 .mapToObj(number -> member(number, basePort + 2 * (number - 1)))
+                .toList();
+    }
+
+    /** Ports that no other program uses, and that no other cluster gets while this process runs. */
+    static List<LocalMember> onFreePorts(int size) {
+        requireSize(size);
+        var ports = FreePorts.pick(2 * size);
+        return IntStream.range(0, size)
+                .mapToObj(i -> new LocalMember("n" + (i + 1), ports.get(2 * i), ports.get(2 * i + 1)))
                 .toList();
     }
 

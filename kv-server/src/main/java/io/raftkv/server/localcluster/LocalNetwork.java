@@ -10,12 +10,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * The links between the servers of a local cluster. Each passes through its own port of a {@link Proxy}, so it can be cut
  * or delayed without root. A server sends its messages only on connections that it has opened, so each direction is a
- * link of its own. Clients connect directly. Any thread may call any method.
+ * link of its own. Clients connect directly, or through a {@link ClientLink}. Any thread may call any method.
  */
 final class LocalNetwork implements AutoCloseable {
 
@@ -25,9 +26,12 @@ final class LocalNetwork implements AutoCloseable {
     private final Proxy proxy = new Proxy();
     private final List<Link> links = new ArrayList<>();
     private final Map<LocalMember, Duration> slow = new LinkedHashMap<>();
+    private final Map<String, ClientLink> clients = new LinkedHashMap<>();
+    private final List<LocalMember> members;
     private Duration usualDelay = Duration.ZERO;
 
     LocalNetwork(List<LocalMember> members) {
+        this.members = members;
         for (var from : members) {
             members.stream().filter(to -> !to.equals(from)).forEach(to -> links.add(open(from, to)));
         }
@@ -40,6 +44,21 @@ final class LocalNetwork implements AutoCloseable {
         int port = proxy.open(new InetSocketAddress(LocalMember.HOST, 0), target, there, back)
                 .getPort();
         return new Link(from, to, port, there, back);
+    }
+
+    /** The link of a client, which is opened at the first call. */
+    synchronized ClientLink openClient(String name) {
+        return clients.computeIfAbsent(name, absent -> new ClientLink(proxy, members));
+    }
+
+    synchronized Optional<ClientLink> client(String name) {
+        return Optional.ofNullable(clients.get(name));
+    }
+
+    /** Whether messages pass in both directions. */
+    boolean connects(LocalMember one, LocalMember other) {
+        var pair = List.of(one.name(), other.name());
+        return !cuts().contains(pair) && !cuts().contains(pair.reversed());
     }
 
     /** The flag that makes a server's JVM connect to its peers through the proxy. */
@@ -84,6 +103,7 @@ final class LocalNetwork implements AutoCloseable {
 
     /** Ends all cuts and the delays of {@link #slow}. */
     synchronized void heal() {
+        clients.values().forEach(ClientLink::heal);
         slow.clear();
         applyDelays();
         for (Link link : links) {
@@ -117,6 +137,11 @@ final class LocalNetwork implements AutoCloseable {
         }
         slow.forEach((server, delay) ->
                 faults.add("slow: " + delay.toMillis() + " ms for each message from and to " + server.name()));
+        clients.forEach((name, link) -> {
+            if (!link.fault().isEmpty()) {
+                faults.add(link.fault() + ": the client " + name);
+            }
+        });
         return faults;
     }
 

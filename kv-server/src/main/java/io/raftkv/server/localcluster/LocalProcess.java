@@ -2,6 +2,8 @@ package io.raftkv.server.localcluster;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -80,6 +82,15 @@ record LocalProcess(long pid, long startedAt) {
 
     /** Whether the process is frozen by {@link Signal#STOP}. */
     boolean isPaused() {
+        try { // most container images have no ps
+            return isAlive()
+                    && Files.readString(Path.of("/proc/" + pid + "/status")).contains("State:\tT");
+        } catch (IOException notLinux) {
+            return isPausedAccordingToPs();
+        }
+    }
+
+    private boolean isPausedAccordingToPs() {
         // The ps of BusyBox cannot select a process.
         return isAlive()
                 && run("ps", "-A", "-o", "pid=", "-o", "stat=")

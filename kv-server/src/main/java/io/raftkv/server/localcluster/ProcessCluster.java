@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** Starts and stops the servers of a local cluster as processes, and records them in the cluster's file. */
@@ -19,6 +21,8 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     static final String DEFAULT_DIRECTORY = "raft-kv.data";
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
     private static final Set<String> ROLES = Set.of("leader", "follower");
 
     /**
@@ -139,6 +143,25 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         try (var view = ClusterView.forOneQuestion(running)) {
             return view.ask();
         }
+    }
+
+    /**
+     * Waits until the {@link #statuses} yield a result.
+     *
+     * @throws StartRefusedException after a minute, or if no server runs
+     */
+    <T> T await(String otherwise, Function<Map<LocalMember, LocalStatus>, Optional<T>> condition) {
+        long deadline = System.nanoTime() + WAIT_TIMEOUT.toNanos();
+        while (state().members().stream().anyMatch(state()::isAlive)) {
+            Optional<T> result = condition.apply(statuses());
+            if (result.isPresent()) {
+                return result.get();
+            } else if (System.nanoTime() - deadline > 0) {
+                throw new StartRefusedException(otherwise + " after " + WAIT_TIMEOUT.toSeconds() + " s");
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+        }
+        throw new StartRefusedException(otherwise + ", because no server runs");
     }
 
     /** Kills a server without a clean stop. */

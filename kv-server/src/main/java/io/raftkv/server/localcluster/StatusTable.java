@@ -1,7 +1,10 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.server.observe.JsonString;
 import java.io.PrintStream;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the status of a local cluster's servers. */
@@ -51,5 +54,23 @@ final class StatusTable {
             return "leader";
         }
         return status.hasLeader() ? "follower" : "no leader";
+    }
+
+    /** For programs. A server that does not answer has the term 0. */
+    static String json(LocalClusterState state, Map<LocalMember, LocalStatus> statuses) {
+        return state.members().stream()
+                .map(member -> {
+                    LocalStatus status = statuses.get(member);
+                    return String.format(
+                            Locale.ROOT,
+                            "{\"name\":\"%s\",\"endpoint\":\"%s\",\"running\":%b,\"paused\":%b,\"leader\":%b,\"term\":%d}",
+                            JsonString.escape(member.name()),
+                            member.clientUrl(),
+                            state.isAlive(member),
+                            state.isPaused(member),
+                            status != null && status.isLeader(),
+                            status == null ? 0 : status.term());
+                })
+                .collect(Collectors.joining(",", "{\"servers\":[", "]}"));
     }
 }

@@ -53,6 +53,8 @@ final class Supervisor implements AutoCloseable {
     /** While a cluster starts, the terminal shows only its progress. */
     private volatile boolean isReady;
 
+    private volatile boolean waitsForEffects;
+
     /**
      * Must be created before the servers start.
      *
@@ -156,8 +158,13 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
-    private String execute(List<String> words) {
-        String result = commands.execute(words);
+    /** From now on, each command returns only when it has taken effect. */
+    void waitForEffects() {
+        waitsForEffects = true;
+    }
+
+    String execute(List<String> words) {
+        String result = waitsForEffects ? commands.executeAndWait(words) : commands.execute(words);
         showPresent();
         return result;
     }

@@ -1,12 +1,12 @@
 package io.raftkv.server.observe;
 
 /** Escapes text for JSON. */
-final class JsonString {
+public final class JsonString {
 
     private JsonString() {}
 
     /** The text for use between the quotes of a JSON string. */
-    static String escape(String text) {
+    public static String escape(String text) {
         var escaped = new StringBuilder(text.length() + 16);
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -1,0 +1,5 @@
+module example/worker
+
+go 1.26
+
+require go.etcd.io/etcd/client/v3 v3.7.3

@@ -1,0 +1,118 @@
+package io.raftkv.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs {@code cluster pipe} from the jars inside this one. That process deletes all files when its input ends. Thread-safe. */
+final class ClusterProcess {
+    private static final String JARS = "META-INF/raft-kv";
+    private static final Pattern ANSWER = Pattern.compile("\\{\"(result|error)\":\"(.*)\"}", Pattern.DOTALL);
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(u....|.)");
+
+    /** Takes the place of {@code bin/kv-server}. */
+    private static final String SERVER_SCRIPT = """
+            #!/bin/sh
+            exec "$CLUSTER_JAVA" $CLUSTER_JAVA_OPTS $RAFTKV_JAVA_OPTS -Djava.io.tmpdir="${0%/*}" -cp "${0%/*}/*" io.raftkv.server.KvServerMain "$@"
+            """;
+
+    private final Process process;
+
+    ClusterProcess(int size) throws IOException, URISyntaxException {
+        Path directory = Files.createTempDirectory("raft-kv-cluster-");
+        unpack(directory);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        var options = new ArrayList<>(List.of(
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "--enable-native-access=ALL-UNNAMED"));
+        if (Runtime.version().feature() >= 23) {
+            options.add("--sun-misc-unsafe-memory-access=allow");
+        }
+        var builder = new ProcessBuilder(java).redirectErrorStream(true);
+        builder.command().addAll(options);
+        builder.command()
+                .addAll(List.of(
+                        "-Draftkv.bin=" + directory,
+                        "-Draftkv.temporary-directory=" + directory,
+                        "-cp",
+                        directory + "/*",
+                        "io.raftkv.server.localcluster.ClusterCommand",
+                        "--size=" + size,
+                        "pipe"));
+        builder.environment().putAll(Map.of("CLUSTER_JAVA", java, "CLUSTER_JAVA_OPTS", String.join(" ", options)));
+        process = builder.start();
+    }
+
+    private static void unpack(Path directory) throws IOException, URISyntaxException {
+        Path own = Path.of(ClusterProcess.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        try (var zip = Files.isDirectory(own) ? null : FileSystems.newFileSystem(own);
+                var jars = Files.newDirectoryStream(zip == null ? own.resolve(JARS) : zip.getPath(JARS))) {
+            for (Path jar : jars) {
+                Files.copy(jar, directory.resolve(jar.getFileName().toString()));
+            }
+        }
+        Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve("kv-server"), SERVER_SCRIPT),
+                PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** Returns the result of a command, or throws {@link IllegalStateException} with its error. */
+    synchronized String ask(String... words) {
+        for (String word : words) {
+            if (!word.matches("\\S+")) {
+                throw new IllegalArgumentException("'" + word + "' is not a name: it must be one word");
+            }
+        }
+        String command = String.join(" ", words);
+        var printed = new StringBuilder();
+        try {
+            process.outputWriter(UTF_8).append(command).append('\n').flush();
+            var lines = process.inputReader(UTF_8);
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                var answer = ANSWER.matcher(line);
+                if (!answer.matches()) {
+                    printed.append('\n').append(line);
+                } else if (answer.group(1).equals("result")) {
+                    return unescape(answer.group(2));
+                } else {
+                    throw new IllegalStateException(command + ": " + unescape(answer.group(2)));
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(command + ": the cluster has ended", e);
+        }
+        throw new IllegalStateException(command + ": the cluster has ended" + printed);
+    }
+
+    private static String unescape(String json) {
+        return ESCAPE.matcher(json)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1).length() > 1
+                                ? Character.toString(
+                                        Integer.parseInt(escape.group(1).substring(1), 16))
+                                : escape.group().translateEscapes()));
+    }
+
+    /** Returns when the servers and their files are gone. */
+    void stop() {
+        process.destroy();
+        process.onExit().join();
+    }
+}

@@ -1,0 +1,115 @@
+package io.raftkv.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.KvException;
+import io.raftkv.client.OutcomeUnknownException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("slow")
+class LocalClusterExtensionIT {
+    @RegisterExtension
+    static final LocalCluster CLUSTER = new LocalCluster();
+
+    @AfterEach
+    void heal() {
+        CLUSTER.heal();
+    }
+
+    private static KvClient client(List<URI> endpoints, Duration timeout) {
+        return new KvClient(KvClientConfig.of(endpoints.stream()
+                        .map(url -> new Endpoint(url.getHost(), url.getPort()))
+                        .toList())
+                .requestTimeout(timeout));
+    }
+
+    @Test
+    void eachFaultOfALeaderIsFollowedByAnotherLeader() {
+        String isolated = CLUSTER.leader();
+        CLUSTER.isolate(isolated);
+        String paused = CLUSTER.leader();
+        CLUSTER.heal();
+        CLUSTER.pause(paused);
+        String killed = CLUSTER.leader();
+        CLUSTER.resume(paused);
+        CLUSTER.kill(killed);
+        CLUSTER.restart(killed);
+        CLUSTER.jumpClock(killed, Duration.ofMillis(5));
+
+        assertThat(paused).isNotIn(isolated, killed);
+        assertThat(CLUSTER.events())
+                .containsSubsequence(isolated + " is cut off", "\n", paused + " is paused", killed + " is killed");
+    }
+
+    @Test
+    void writeWhoseResponseIsLostHasItsEffect() throws Exception {
+        int leader = Integer.parseInt(CLUSTER.leader().substring(1));
+        URI url = CLUSTER.endpoints("A").get(leader - 1);
+        try (var client = client(List.of(url), Duration.ofMinutes(1));
+                var http = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
+            CLUSTER.loseNextResponse("A");
+            assertThatThrownBy(() -> client.put("grpc", "")).isInstanceOf(OutcomeUnknownException.class);
+            CLUSTER.loseNextResponse("A");
+            var put = HttpRequest.newBuilder(url.resolve("/v3/kv/put"))
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"anNvbg==\"}"))
+                    .build();
+            assertThatThrownBy(() -> http.send(put, HttpResponse.BodyHandlers.ofString()))
+                    .isInstanceOf(IOException.class);
+
+            assertThat(List.of("grpc", "json")).allMatch(key -> client.get(key).count() == 1);
+        }
+    }
+
+    @Test
+    void cutOfOneClientSparesAnother() {
+        try (var cut = client(CLUSTER.endpoints("B"), Duration.ofMillis(500));
+                var other = client(CLUSTER.endpoints("C"), Duration.ofMinutes(1))) {
+            CLUSTER.isolate("B");
+
+            assertThat(other.get("none").count()).isZero();
+            assertThatThrownBy(() -> cut.get("none")).isInstanceOf(KvException.class);
+            assertThatThrownBy(() -> CLUSTER.endpoints("n1")).hasMessageContaining("names no server");
+        }
+    }
+
+    @Test
+    void nothingStaysBehindAfterAKill() throws Exception {
+        var before = ProcessHandle.current().children().toList();
+        var other = new ClusterProcess(1);
+        other.ask("pause", "n1");
+        Path log = Path.of(other.ask("events").lines().findFirst().orElseThrow().replaceAll(".*, log ", ""));
+        var supervisor = ProcessHandle.current()
+                .children()
+                .filter(child -> !before.contains(child))
+                .findFirst()
+                .orElseThrow();
+        var processes = supervisor.descendants().toList();
+        assertThat(log).exists();
+
+        supervisor.destroyForcibly();
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Files.notExists(log.getParent())
+                        && processes.stream()
+                                .allMatch(each -> each.info().command().isEmpty()));
+    }
+}
