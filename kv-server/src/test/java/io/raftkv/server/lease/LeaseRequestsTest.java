@@ -69,6 +69,12 @@ class LeaseRequestsTest {
     }
 
     @Test
+    void memberTellsOthersItsOwnTimeAndZeroForAnUnknownLease() {
+        assertThat(member.await(leases.ownSecondsLeft(LEASE))).isBetween(TTL - 2, TTL);
+        assertThat(member.await(leases.ownSecondsLeft(LEASE + 1))).isZero();
+    }
+
+    @Test
     void anUnknownLeaseIsAnsweredWithoutTheLeader() {
         leases.askLeaderWith((asked, lease) -> new CompletableFuture<>());
 

@@ -61,6 +61,26 @@ class RenewalForecastTest {
     }
 
     @Test
+    void leaseWithAForbiddenKeyIsNotForecast() {
+        begin(true);
+        apply(Caller.MEMBER.sign(
+                request().setPut(Requests.put("other", "").setLease(1)).build()));
+
+        assertThat(new RenewalForecast(store, USER, List.of(1L)).renewed()).isEmpty();
+    }
+
+    @Test
+    void renewalByAnotherUserMayBeDeniedAndSoPreventsNoExpiry() {
+        begin(true);
+        var forecast = new RenewalForecast(store, USER, List.of(1L));
+
+        forecast.follow(Caller.of("stranger", 1).sign(renewal(IDS).build()), 100);
+        forecast.follow(expiry(1, store.leases().find(1).renewedAt()).build(), 101);
+
+        assertThat(forecast.renewed()).isEmpty();
+    }
+
+    @Test
     void aLeaderThatHasMissedAnEarlierRenewalCausesNoDoubt() {
         begin(false);
         var forecast = new RenewalForecast(store, USER, List.of(1L));

@@ -266,6 +266,13 @@ class RequestRightsTest {
     }
 
     @Test
+    void evenAnEmptyTxnNeedsAUser() {
+        var empty = InternalRequest.newBuilder().setTxn(TxnRequest.getDefaultInstance());
+
+        assertThat(refusal(member.apply(Caller.ANONYMOUS, empty))).isEqualTo(KvError.USER_NAME_EMPTY);
+    }
+
+    @Test
     void usersAndRolesSurviveARestart() {
         var memory = new MemoryStore();
         var before = new MvccStore(memory);

@@ -3,7 +3,9 @@ package io.raftkv.raft.session;
 import static io.raftkv.raft.session.Sum.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Context;
 import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.session.SessionFormat.Kind;
 import io.raftkv.raft.session.SessionFormat.Outcome;
 import io.raftkv.raft.session.SessionFormat.Reply;
@@ -15,9 +17,14 @@ import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ClientSessionsTest {
     private static final long NONCE = 77;
@@ -123,6 +130,45 @@ class ClientSessionsTest {
         assertThat(sessions.apply(ByteBuffer.wrap(hex.parseHex(repeated))).array())
                 .isEqualTo(hex.parseHex("726166746b762d73" + "00" + "ab"));
         assertThat(hex.formatHex(saved(sessions))).isEqualTo(saved);
+    }
+
+    @Test
+    void stateLearnsOfItsSkippedCommand() {
+        var skipped = new ArrayList<ByteBuffer>();
+        sessions = new ClientSessions(new VersionedState<>() {
+            @Override
+            public ByteBuffer apply(ByteBuffer command, Context context) {
+                return command;
+            }
+
+            @Override
+            public void skip(ByteBuffer command) {
+                skipped.add(command);
+            }
+
+            @Override
+            public void save(DataOutput out) {}
+
+            @Override
+            public void load(DataInput in) {}
+        });
+
+        sessions.skip(new Request(Kind.COMMAND, 1, NONCE, 1, 0, bytes(7)).encode());
+
+        assertThat(skipped).containsExactly(bytes(7));
+    }
+
+    @Test
+    void stateLoadsFromAnInputThatIsNoStream(@TempDir Path directory) throws IOException {
+        var unused = sum.apply(bytes(40));
+        Path file = Files.write(directory.resolve("state"), saved(sum));
+        var loaded = new Sum();
+
+        try (var in = new RandomAccessFile(file.toFile(), "r")) {
+            new ClientSessions(loaded).load(in);
+        }
+
+        assertThat(loaded.value()).isEqualTo(40);
     }
 
     @Test

@@ -177,6 +177,19 @@ class SessionTest {
         assertThat(mistaken.propose(bytes(1)).exceptionNow()).hasMessageContaining("wrap its state in ClientSessions");
     }
 
+    /** With equal nonces, one client could get the results of another after a restore. */
+    @Test
+    void systemClockDrawsDifferentNoncesAndRunsItsActionsLater() {
+        var system = Session.Clock.SYSTEM;
+        var ranAt = new CompletableFuture<Long>();
+        long before = system.nanoTime();
+
+        system.schedule(1_000_000, () -> ranAt.complete(system.nanoTime()));
+
+        assertThat(ranAt.join() - before).isPositive();
+        assertThat(system.randomLong()).isNotEqualTo(system.randomLong());
+    }
+
     @Test
     void closedSessionRefusesCommands() {
         session.close();
