@@ -301,7 +301,7 @@
 
   <profiles>
     <profile>
-      <!-- Mutation testing of the core by its own tests; see docs/contributing.md. -->
+      <!-- Mutation testing of the core by its own tests; see .ci/README.md. -->
       <id>pit</id>
       <build>
         <plugins>
