@@ -1,4 +1,4 @@
-"""Registers in a file with fsync, on one server. BUG names a model-written bug or habit."""
+"""Registers in a file with fsync, and a lock and a set in memory, on one server. BUG names a model-written bug or habit."""
 import json
 import os
 import signal
@@ -19,6 +19,7 @@ os.fsync(os.open(data, os.O_RDONLY))
 log.seek(0)
 writes = [(0.0, *json.loads(line)) for line in log]
 lock = threading.Lock()
+grants, tokens, elements = [], [None], []
 
 
 def value(key: int, age: int) -> object:
@@ -27,7 +28,23 @@ def value(key: int, age: int) -> object:
     return next((new for at, same, new in reversed(writes) if same == key and at <= time.time() - age), None)
 
 
+def perform_in_memory(request: dict) -> dict:
+    if request["type"] == "acquire":  # the lock expires at every tenth attempt to take it
+        grants.append(len(grants) % 10 == 0 or len(tokens) < 2)
+        return {"type": "ok", "token": sum(grants)} if grants[-1] else {"type": "fail", "error": "taken"}
+    if request["type"] == "write":
+        if request["token"] < sum(grants) and bug != "unfenced":
+            return {"type": "fail", "error": "lost"}
+        tokens.append(request["token"])
+        return {"type": "ok", "previous": tokens[-2]}
+    if request["type"] == "add":
+        elements.extend([request["element"]] * (2 if bug == "adds-twice" else 1))
+    return {"type": "ok", "value": elements}
+
+
 def perform(request: dict) -> dict:
+    if "key" not in request:
+        return perform_in_memory(request)
     key, new = request["key"], request.get("to", request.get("value"))
     if request["type"] == "read":
         return {"type": "ok", "value": value(key, 3 if bug == "lags" else 0)}

@@ -177,6 +177,16 @@ class SystemVerdictIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"lock, none, 0", "lock, unfenced, 1", "set, none, 0", "set, adds-twice, 1"})
+    void locksAndSetsAreCheckedStrictly(String workload, String bug, int status) throws Exception {
+        describeRegisters(bug);
+        Path file = directory.resolve("system.yaml");
+        Files.writeString(file, Files.readString(file).replace("lin-kv", workload));
+
+        assertStatus(status, "--nemesis none --time 4s");
+    }
+
+    @ParameterizedTest
     @CsvSource({"crashes-at-stop, 1, crashed with SIGSEGV", "fails-at-stop, 0, warning: n1 ended with exit status 3"})
     void uncleanStopIsInTheVerdict(String bug, int status, String text) throws Exception {
         describeRegisters(bug);

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.nemesis;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.jepsen.run.TestSpec;
@@ -16,6 +17,14 @@ class ScheduleTest {
 
         assertThat(schedule.laterBy(Duration.ofSeconds(1))).hasToString("3000ms@election kill start kill leaders");
         assertThat(schedule.fasterBy(2)).hasToString("1000ms@election kill start kill leaders");
+    }
+
+    @Test
+    void partitionIntoGroupsCutsOffEachGroup() {
+        assertThat(Schedule.parse("1000ms split start partition S1, S2 S3")).hasToString("""
+                1000ms split start partition-group S1 S2
+                1000ms split start partition-group S3""");
+        assertThatThrownBy(() -> Schedule.parse("1000ms split start partition S1,S2 S2")).hasMessageContaining("twice");
     }
 
     @Test
