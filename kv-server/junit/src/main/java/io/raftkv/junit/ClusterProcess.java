@@ -1,5 +1,6 @@
 package io.raftkv.junit;
 
+import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -113,6 +114,8 @@ final class ClusterProcess {
     /** Returns when the servers and their files are gone. */
     void stop() {
         process.destroy();
-        process.onExit().join();
+        if (process.onExit().completeOnTimeout(process, 1, TimeUnit.MINUTES).join().isAlive()) {
+ process.destroyForcibly(); // its shell then cleans up
+}
     }
 }

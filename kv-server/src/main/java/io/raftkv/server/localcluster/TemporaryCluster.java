@@ -31,7 +31,8 @@ final class TemporaryCluster {
             rm -rf "$0" || { sleep 1; rm -rf "$0"; }
             """;
 
-    private static final int FAILED = 1;
+    private static final Duration CLEANER_INTERVAL = Duration.ofMillis(100);
+private static final int FAILED = 1;
 
     private final EventLog events = new EventLog();
     private final Path directory;
@@ -54,7 +55,8 @@ final class TemporaryCluster {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp, "clean-up"));
-        var out = new PrintStream(events, true, UTF_8);
+        Thread.ofPlatform().name("process-ids").daemon().start(this::keepCleanerInformed);
+var out = new PrintStream(events, true, UTF_8);
         var plain = new ProcessCluster(new ClusterFile(directory), ServerLauncher.fromSystemProperty(), out);
         plain.prepare(members);
         supervisor = new Supervisor(plain, members, /* startsInSlowMotion= */ false, html, out);
@@ -82,11 +84,8 @@ final class TemporaryCluster {
 
     private void follow(ClusterEvents watch) {
         try {
-            while (true) {
-                tellCleaner();
-                watch.step();
-            }
-        } catch (IOException | InterruptedException | StartRefusedException cleanedUp) {
+            while (true) { watch.step(); }
+        } catch (InterruptedException | StartRefusedException cleanedUp) {
             // This process is ending.
         }
     }
@@ -98,7 +97,13 @@ final class TemporaryCluster {
                 .toList();
     }
 
-    private void tellCleaner() throws IOException {
+    private void keepCleanerInformed() {
+ try { while (true) { tellCleaner(); Thread.sleep(CLEANER_INTERVAL); } } catch (IOException | InterruptedException cleanedUp) {
+   // This process is ending.
+ }
+}
+
+private void tellCleaner() throws IOException {
         cleaner.outputWriter()
                 .append(processes().stream()
                         .map(process -> " " + process.pid())
