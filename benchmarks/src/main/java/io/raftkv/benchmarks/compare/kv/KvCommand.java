@@ -1,5 +1,8 @@
 package io.raftkv.benchmarks.compare.kv;
 
+import io.raftkv.benchmarks.compare.Samples;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
 import io.raftkv.benchmarks.compare.ComparisonReport;
@@ -22,8 +25,15 @@ public final class KvCommand implements Callable<Integer> {
     @Mixin
     private final ComparisonOptions options = new ComparisonOptions();
 
-    @Override
-    public Integer call() throws IOException, InterruptedException {
+    @Option(names = "--only-go", description = "only the rows with etcd's load generator, in half the time")
+private boolean onlyGo;
+
+@Override public Integer call() throws IOException, InterruptedException {
+ var goClients = EtcdBenchmark.installed();
+ if (onlyGo && goClients.isEmpty()) {
+  System.err.println("compare: --only-go needs benchmark on the PATH; build tools/benchmark of etcd's sources");
+  return ExitCode.USAGE;
+ }
         var kinds = ServerKind.present();
         if (!kinds.contains(ServerKind.ETCD)) {
             System.err.println("compare: etcd is not on the PATH, measuring only raft-kv; to compare,"
@@ -31,8 +41,7 @@ public final class KvCommand implements Callable<Integer> {
         }
         var plan = options.plan(KvPlan.quick(), KvPlan.full(), KvPlan::rounds);
         var rounds = new ServerRounds(kinds, plan.rounds(), "clients");
-        var samples = rounds.run(plan.keys(), turn -> new Measurements(plan, turn).take());
-        var goClients = EtcdBenchmark.installed();
+        var samples = onlyGo ? new Samples() : rounds.run(plan.keys(), turn -> new Measurements(plan, turn).take());
         if (goClients.isPresent()) {
             rounds.run(
                             plan.keys(),
