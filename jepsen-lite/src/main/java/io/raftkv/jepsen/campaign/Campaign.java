@@ -229,8 +229,7 @@ public final class Campaign {
     private TestResult perform(Worlds worlds, Plan plan) {
         FinishedRun run = runOnce(worlds, plan);
         if (run.world() instanceof RealRun real) {
-            run = run.result(ControlRun.confirm(
-                    real, run.result(), control -> runOnce(worlds, control).result(), report.err()::println));
+            run = controlled(worlds, run, real);
         }
         if ((isSearch || run.world().needsConfirmation()) && (run.result().isViolated() || hasHung(run))) {
             run = confirmed(worlds, run);
@@ -248,7 +247,16 @@ public final class Campaign {
         return run.result();
     }
 
-    /** A run of programs that is given up at the end of the search has not recovered either, but is no hang. */
+    /** A violation that is put down to libfaketime may still be real, so the campaign can no longer be good. */
+private FinishedRun controlled(Worlds worlds, FinishedRun first, RealRun world) {
+ FinishedRun judged = first.result(ControlRun.confirm(world, first.result(), control -> report.preservingServerLogs(() -> runOnce(worlds, control)).result(), report.err()::println));
+ if (first.result().isViolated() && !judged.result().isViolated()) {
+   tally.addIncident("seed " + first.result().spec().seed() + ": " + judged.reason());
+ }
+ return judged;
+}
+
+/** A run of programs that is given up at the end of the search has not recovered either, but is no hang. */
     private boolean hasHung(FinishedRun run) {
         return !run.isSimulated() && (run.hasStuckServer() || (!run.hasRecovered() && (run.isReal() || !isOver())));
     }

@@ -42,7 +42,7 @@ record FinishedRun(World world, TestResult result, double seconds) {
         return !(world instanceof ReplayableWorld);
     }
 
-    /** Whether it is a run of real processes under the faults of its plan. */
+    /** Whether real processes ran under a schedule of faults. A sequence is real, too, but has no schedule to shrink. */
     boolean hasProcesses() {
         return isReal() && world.canBeShrunk();
     }

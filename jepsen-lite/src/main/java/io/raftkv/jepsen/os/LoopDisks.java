@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.os;
 
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.ConcurrentHashMap;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -75,7 +77,7 @@ public final class LoopDisks {
     /** The bytes that were left on each full disk. */
     private final Map<Path, Long> full = new HashMap<>();
 
-    private final Map<Path, DiskStall> stalls = new HashMap<>();
+    private final Map<Path, DiskStall> stalls = new ConcurrentHashMap<>();
 
     /** Guards the conversation with the script. Stalls need no other lock, because its holder may be waiting for their disk. */
     private final Object requests = new Object();
@@ -218,12 +220,26 @@ public final class LoopDisks {
         return isUsed;
     }
 
-    /** Ends a {@link #stall}, if there is one, and returns its length. */
-    public synchronized Optional<Duration> endStall(Path disk) {
-        var stall = Optional.ofNullable(stalls.remove(disk));
-        stall.ifPresent(DiskStall::end);
-        return stall.map(DiskStall::length);
-    }
+/** Whether a disk has a {@link #stall}. Does not block. */
+public boolean isStalled(Path disk) { return stalls.containsKey(disk); }
+
+/** Lets writes through while a server is stopped, because a process cannot end while its fsync hangs. Returns the result of {@code stop}. */
+public boolean withoutStall(Path disk, BooleanSupplier stop) {
+ DiskStall stall = stalls.get(disk);
+ if (stall == null) { return stop.getAsBoolean(); }
+ stall.end();
+ boolean result = stop.getAsBoolean();
+ synchronized (this) {
+  if (stall.equals(stalls.get(disk))) { // otherwise, the disk was healed in the meantime
+    stall(disk, stall.length());
+  }
+ }
+ return result;
+}
+
+private synchronized void endStall(Path disk) {
+ Optional.ofNullable(stalls.remove(disk)).ifPresent(DiskStall::end);
+}
 
     private synchronized void endStalls() {
         List.copyOf(stalls.keySet()).forEach(this::endStall);

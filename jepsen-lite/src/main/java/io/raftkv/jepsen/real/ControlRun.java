@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.real;
 
+import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.os.FaketimeClocks;
@@ -41,15 +42,14 @@ public final class ControlRun {
                 ofClocks.getFirst().nemesis(),
                 Step.Phase.START,
                 new Fault.ClockJump(Group.ALL, Duration.ZERO));
-        if (!runner.apply(plan.steps(
-                        Stream.concat(Stream.of(noJump), others.stream()).toList()))
-                .isViolated()) {
-            return result;
-        }
-        progress.accept("that fails, too; another one follows without libfaketime");
-        if (runner.apply(plan.steps(others)).isViolated()) {
-            return result;
-        }
+try {
+ if (!runner.apply(plan.steps(Stream.concat(Stream.of(noJump), others.stream()).toList())).isViolated()) { return result; }
+ progress.accept("that fails, too; another one follows without libfaketime");
+ if (runner.apply(plan.steps(others)).isViolated()) { return result; }
+} catch (HarnessException brokenOff) {
+ progress.accept("the violation stands, because the control run could not finish: " + brokenOff.getMessage());
+ return result;
+}
         return new TestResult(
                 result.spec(),
                 result.schedule(),

@@ -163,14 +163,7 @@ public final class ProcessNemesis {
                 : List.of();
     }
 
-    /** A process cannot end while its fsync hangs. */
-    private boolean kill(long id) {
-        Path disk = servers.place(id).directory();
-        Optional<Duration> stall = own.disks().endStall(disk);
-        boolean wasRunning = servers.kill(id);
-        stall.ifPresent(length -> own.disks().stall(disk, length));
-        return wasRunning;
-    }
+private boolean kill(long id) { return own.disks().withoutStall(servers.place(id).directory(), () -> servers.kill(id)); }
 
     private String clockOf(long id) {
         String reading = clocks.reading(servers.place(id));

@@ -54,11 +54,19 @@ record Availability(Duration claim, List<String> mustSurvive) {
 
     /** The verdict, with the longest wait for each set of absent servers. */
     Verdict check(History history, List<Period> periods) {
+ Verdict verdict = check(history, periods, Set.of("cas", "txn"));
+ // A failed comparison has read the value, but a server that cannot commit may abort every transaction.
+ return verdict instanceof Verdict.Valid && check(history, periods, Set.of("cas")) instanceof Verdict.Invalid outage
+   ? new Verdict.Unknown(outage.explanation() + "; all transactions were aborted as if by conflicts: lower --clients") : verdict;
+ }
+
+ /** The failure of a {@code conditional} function can be a correct answer. */
+ private Verdict check(History history, List<Period> periods, Set<String> conditional) {
         List<Operation> allWrites = history.operations().stream()
                 .filter(each -> NodeRequest.writes(
                         each.invocation().function(), each.invocation().value()))
                 .toList();
-        Predicate<Operation> isServed = served(history, allWrites)::contains;
+        Predicate<Operation> isServed = served(history, allWrites, conditional)::contains;
         var longest = new TreeMap<String, Gap>();
         // For each server, its longest absence in which writes resumed, and the longest in which they did not.
         var shown = new HashMap<String, Long>();
@@ -109,7 +117,7 @@ record Availability(Duration claim, List<String> mustSurvive) {
      * them like an outage, so they count only if their error also occurred while that server took writes, and its next
      * other write does not fail.
      */
-    private static Set<Operation> served(History history, List<Operation> writes) {
+    private static Set<Operation> served(History history, List<Operation> writes, Set<String> conditional) {
         long firstFault = history.events().stream()
                 .filter(Event::isNemesis)
                 .mapToLong(Event::timeNanos)
@@ -122,12 +130,12 @@ record Availability(Duration claim, List<String> mustSurvive) {
                 .collect(Collectors.toSet());
         var usualErrors = early.stream()
                 .filter(write -> working.contains(nodeOf(write)))
-                .flatMap(write -> conflictOf(write).stream())
+                .flatMap(write -> conflictOf(write, conditional).stream())
                 .collect(Collectors.toSet());
         Set<Operation> served = Collections.newSetFromMap(new IdentityHashMap<>());
         var nextSucceeds = new HashMap<String, Boolean>();
         for (Operation write : writes.reversed()) {
-            if (conflictOf(write).filter(usualErrors::contains).isEmpty()) {
+            if (conflictOf(write, conditional).filter(usualErrors::contains).isEmpty()) {
                 nextSucceeds.put(nodeOf(write), write.outcome() == EventType.OK);
             }
             if (nextSucceeds.getOrDefault(nodeOf(write), true)) {
@@ -138,10 +146,10 @@ record Availability(Duration claim, List<String> mustSurvive) {
     }
 
     /** The error of a conditional write that has failed, without its values. */
-    private static Optional<String> conflictOf(Operation write) {
+    private static Optional<String> conflictOf(Operation write, Set<String> conditional) {
         return Optional.ofNullable(write.completion())
                 .filter(end ->
-                        end.type() == EventType.FAIL && Set.of("cas", "txn").contains(end.function()))
+                        end.type() == EventType.FAIL && conditional.contains(end.function()))
                 .map(Event::error)
                 .map(error -> error.replaceAll("\\d+", ""));
     }

@@ -66,7 +66,7 @@ final class MajorityMonitor {
         }
     }
 
-    /** Begins a new period, because each step may need a failover of its own. Slow disks and faults of clients and clocks suspend the claim. */
+    /** Begins a new period, because each step may need a failover of its own. Faults of clients and clocks suspend the claim. */
     synchronized void update(ActiveFaults active) {
         endPeriod();
         badLinks = servers.ids().stream()
@@ -82,7 +82,7 @@ final class MajorityMonitor {
         isClaimSuspended = active.of(Fault.class).stream()
                 .map(Step::fault)
                 .anyMatch(fault -> fault instanceof Fault.ClientLinks
-                        || fault instanceof Fault.DiskSlow
+                        
                         || ProcessNemesis.isOfClocks(fault));
     }
 

@@ -161,7 +161,7 @@ public final class SystemFile {
                 or("faults", all -> faults(all, custom.keySet()), List.of()),
                 or("fault-interval", SystemFile::time, Duration.ofSeconds(5)),
                 custom,
-                fields.optional("writes-resume-within", SystemFile::time),
+                fields.optional("writes-resume-within", claim -> availability(claim, workload)),
                 or("proxies", YamlValue::truth, false));
     }
 
@@ -327,7 +327,12 @@ public final class SystemFile {
     }
 
     /** Only transactions and registers have a choice. For the others, a claim that the workload does not check is refused. */
-    private static ConsistencyModel consistency(YamlValue claim, String workload) {
+    private static Duration availability(YamlValue claim, String workload) {
+ if (workload.equals("lock")) { throw claim.wrong("cannot hold while the holder of a lock stalls: test it with another workload"); }
+ return time(claim);
+}
+
+private static ConsistencyModel consistency(YamlValue claim, String workload) {
         if (workload.startsWith("txn-")) {
             return constant(
                     claim,

@@ -37,6 +37,7 @@ create() {
 ioctl() {
   perl -e '
     my ($run, $operation, $suffix, @names) = @ARGV;
+    # FIFREEZE, FITHAW and EXT4_IOC_SHUTDOWN
     my %codes = (freeze => 0xc0045877, thaw => 0xc0045878, shutdown => 0x8004587d);
     pipe(my $wait, my $go) or die "pipe: $!\n";
     for my $path (map { "$run/$_$suffix" } @names) {

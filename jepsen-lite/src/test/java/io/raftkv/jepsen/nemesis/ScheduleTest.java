@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.nemesis;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.raft.sim.Fault;
@@ -24,7 +24,8 @@ class ScheduleTest {
         assertThat(Schedule.parse("1000ms split start partition S1, S2 S3")).hasToString("""
                 1000ms split start partition-group S1 S2
                 1000ms split start partition-group S3""");
-        assertThatThrownBy(() -> Schedule.parse("1000ms split start partition S1,S2 S2")).hasMessageContaining("twice");
+        assertThatThrownBy(() -> Schedule.parse("1000ms split start partition S1,S2 S2"))
+                .hasMessageContaining("twice");
     }
 
     @Test

@@ -104,4 +104,18 @@ class AvailabilityTest {
         assertThat(MajorityMonitor.largestClique(List.of(1L, 2L, 3L), Set.of(new Link(1, 2), new Link(3, 1))))
                 .containsExactly(2L, 3L);
     }
+
+@Test
+void abortedTransactionsAloneDoNotShowAvailability() {
+ var events = new ArrayList<Event>();
+ var append = List.of(List.of("append", "k", 1));
+ for (long second = 0; second < 30; second++) {
+  events.add(new Event(second * SECOND, 0, EventType.INVOKE, "txn", null, append, null, "n2"));
+  events.add(new Event(second * SECOND, 0, second == 0 ? EventType.OK : EventType.FAIL, "txn", null, append, second == 0 ? null : "aborted", "n2"));
+ }
+ var period = new Period(10 * SECOND, 25 * SECOND, List.of("n1"), List.of());
+
+ assertThat(new Availability(Duration.ofSeconds(5), List.of("n1")).check(new History(events), List.of(period)))
+   .isInstanceOfSatisfying(Verdict.Unknown.class, doubt -> assertThat(doubt.explanation()).contains("aborted"));
+}
 }

@@ -167,4 +167,9 @@ class SystemFileTest {
         assertThat(schedule.toString()).contains("custom:failover start at S");
         assertThat(Schedule.parse(schedule.toString())).isEqualTo(schedule);
     }
+
+@Test
+void aLockCannotClaimAvailability() {
+ assertThatThrownBy(() -> read(PLAIN.replace("lin-kv", "lock") + "writes-resume-within: 5s\n")).hasMessageContainingAll("line 5: ", "another workload");
+}
 }

@@ -62,7 +62,7 @@ public final class FencingChecker implements Checker {
                         HandoverChecker.SETTLE,
                         HandoverChecker.GIVE_UP -> {}
                 case "write" -> {
-                    refused += isStale(operation) ? 1 : 0;
+                    refused += isRefusedAsStale(arguments, newest.lowerEntry(operation.invokedAt())) ? 1 : 0;
                     if (arguments.isAnswered()) {
                         writes++;
                         var violation = violation(arguments, newest.lowerEntry(operation.invokedAt()));
@@ -82,7 +82,7 @@ public final class FencingChecker implements Checker {
                 ? new Verdict.Unknown(holders.size() + " clients acquired the lock, but none of them wrote")
                 : new Verdict.Valid(holders.size() + " holders wrote " + writes + " times, in the order of their"
                         + " tokens; "
-                        + refused + " writes of former holders were refused");
+                        + refused + " writes of former holders were refused" + (refused == 0 ? ", so the fencing itself was not tested" : ""));
     }
 
     private static void keepHighest(Map<Long, Operation> newest) throws UnsuitableEventException {
@@ -123,8 +123,9 @@ public final class FencingChecker implements Checker {
         throw acquire.wrongAnswer("a token");
     }
 
-    private static boolean isStale(Operation write) {
-        Event completion = write.completion();
-        return write.outcome() == EventType.FAIL && completion != null && STALE.equals(completion.error());
-    }
+private static boolean isRefusedAsStale(Arguments write, @Nullable Entry<Long, Operation> newest) throws UnsuitableEventException {
+ Event completion = write.operation().completion();
+ boolean isSuperseded = newest != null && write.asked() instanceof Long token && token(new Arguments(newest.getValue())) > token;
+ return completion != null && completion.type() == EventType.FAIL && (isSuperseded || STALE.equals(completion.error()));
+}
 }
