@@ -248,15 +248,20 @@ public final class Campaign {
     }
 
     /** A violation that is put down to libfaketime may still be real, so the campaign can no longer be good. */
-private FinishedRun controlled(Worlds worlds, FinishedRun first, RealRun world) {
- FinishedRun judged = first.result(ControlRun.confirm(world, first.result(), control -> report.preservingServerLogs(() -> runOnce(worlds, control)).result(), report.err()::println));
- if (first.result().isViolated() && !judged.result().isViolated()) {
-   tally.addIncident("seed " + first.result().spec().seed() + ": " + judged.reason());
- }
- return judged;
-}
+    private FinishedRun controlled(Worlds worlds, FinishedRun first, RealRun world) {
+        FinishedRun judged = first.result(ControlRun.confirm(
+                world,
+                first.result(),
+                control -> report.preservingServerLogs(() -> runOnce(worlds, control))
+                        .result(),
+                report.err()::println));
+        if (first.result().isViolated() && !judged.result().isViolated()) {
+            tally.addIncident("seed " + first.result().spec().seed() + ": " + judged.reason());
+        }
+        return judged;
+    }
 
-/** A run of programs that is given up at the end of the search has not recovered either, but is no hang. */
+    /** A run of programs that is given up at the end of the search has not recovered either, but is no hang. */
     private boolean hasHung(FinishedRun run) {
         return !run.isSimulated() && (run.hasStuckServer() || (!run.hasRecovered() && (run.isReal() || !isOver())));
     }

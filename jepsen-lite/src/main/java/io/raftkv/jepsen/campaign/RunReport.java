@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.campaign;
 
-import java.util.function.Supplier;
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.ServerTraces;
@@ -27,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,12 +77,18 @@ public record RunReport(
 
     private void copyServerLogs(Path to) throws IOException {
         if (serverLogs != null && !serverLogs.equals(to) && Files.isDirectory(serverLogs)) {
-copyLogs(serverLogs, to); } }
+            copyLogs(serverLogs, to);
+        }
+    }
 
-private static void copyLogs(Path from, Path to) throws IOException {
-TempDirectory.deleteEarlierLogs(Files.createDirectories(to));
-try (var files = Files.list(from)) { for (Path file : files.toList()) {
- Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING); } } }
+    private static void copyLogs(Path from, Path to) throws IOException {
+        TempDirectory.deleteEarlierLogs(Files.createDirectories(to));
+        try (var files = Files.list(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
 
     void printOutputOfPrograms(World world) {
         if (!echo.isEmpty()
@@ -248,15 +254,24 @@ try (var files = Files.list(from)) { for (Path file : files.toList()) {
     }
 
     /** Makes a run whose servers' logs are discarded, so that those of the run before stay. */
-FinishedRun preservingServerLogs(Supplier<FinishedRun> run) {
- if (serverLogs == null || !Files.isDirectory(serverLogs)) { return run.get(); }
- try (var saved = TempDirectory.open()) {
-   Path copy = saved.path().resolve("logs"); copyLogs(serverLogs, copy);
-   try { return run.get(); } finally { copyLogs(copy, serverLogs); }
- } catch (IOException e) { throw new UncheckedIOException(e); }
-}
+    FinishedRun preservingServerLogs(Supplier<FinishedRun> run) {
+        if (serverLogs == null || !Files.isDirectory(serverLogs)) {
+            return run.get();
+        }
+        try (var saved = TempDirectory.open()) {
+            Path copy = saved.path().resolve("logs");
+            copyLogs(serverLogs, copy);
+            try {
+                return run.get();
+            } finally {
+                copyLogs(copy, serverLogs);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-/** After a command that had nothing to report, so that nobody takes an earlier verdict for a new one. */
+    /** After a command that had nothing to report, so that nobody takes an earlier verdict for a new one. */
     void warnOfOlderFiles() {
         if (directory != null && Files.exists(directory.resolve(RunDirectory.RUN_FILE))) {
             err.println("the report in " + directory + " is that of an earlier run");

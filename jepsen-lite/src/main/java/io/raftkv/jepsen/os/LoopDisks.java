@@ -1,7 +1,5 @@
 package io.raftkv.jepsen.os;
 
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.ConcurrentHashMap;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -20,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -220,26 +220,30 @@ public final class LoopDisks {
         return isUsed;
     }
 
-/** Whether a disk has a {@link #stall}. Does not block. */
-public boolean isStalled(Path disk) { return stalls.containsKey(disk); }
+    /** Whether a disk has a {@link #stall}. Does not block. */
+    public boolean isStalled(Path disk) {
+        return stalls.containsKey(disk);
+    }
 
-/** Lets writes through while a server is stopped, because a process cannot end while its fsync hangs. Returns the result of {@code stop}. */
-public boolean withoutStall(Path disk, BooleanSupplier stop) {
- DiskStall stall = stalls.get(disk);
- if (stall == null) { return stop.getAsBoolean(); }
- stall.end();
- boolean result = stop.getAsBoolean();
- synchronized (this) {
-  if (stall.equals(stalls.get(disk))) { // otherwise, the disk was healed in the meantime
-    stall(disk, stall.length());
-  }
- }
- return result;
-}
+    /** Lets writes through while a server is stopped, because a process cannot end while its fsync hangs. Returns the result of {@code stop}. */
+    public boolean withoutStall(Path disk, BooleanSupplier stop) {
+        DiskStall stall = stalls.get(disk);
+        if (stall == null) {
+            return stop.getAsBoolean();
+        }
+        stall.end();
+        boolean result = stop.getAsBoolean();
+        synchronized (this) {
+            if (stall.equals(stalls.get(disk))) { // otherwise, the disk was healed in the meantime
+                stall(disk, stall.length());
+            }
+        }
+        return result;
+    }
 
-private synchronized void endStall(Path disk) {
- Optional.ofNullable(stalls.remove(disk)).ifPresent(DiskStall::end);
-}
+    private synchronized void endStall(Path disk) {
+        Optional.ofNullable(stalls.remove(disk)).ifPresent(DiskStall::end);
+    }
 
     private synchronized void endStalls() {
         List.copyOf(stalls.keySet()).forEach(this::endStall);

@@ -1,9 +1,9 @@
 package io.raftkv.jepsen.real;
 
-import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.os.FaketimeClocks;
+import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
@@ -42,14 +42,21 @@ public final class ControlRun {
                 ofClocks.getFirst().nemesis(),
                 Step.Phase.START,
                 new Fault.ClockJump(Group.ALL, Duration.ZERO));
-try {
- if (!runner.apply(plan.steps(Stream.concat(Stream.of(noJump), others.stream()).toList())).isViolated()) { return result; }
- progress.accept("that fails, too; another one follows without libfaketime");
- if (runner.apply(plan.steps(others)).isViolated()) { return result; }
-} catch (HarnessException brokenOff) {
- progress.accept("the violation stands, because the control run could not finish: " + brokenOff.getMessage());
- return result;
-}
+        try {
+            if (!runner.apply(plan.steps(
+                            Stream.concat(Stream.of(noJump), others.stream()).toList()))
+                    .isViolated()) {
+                return result;
+            }
+            progress.accept("that fails, too; another one follows without libfaketime");
+            if (runner.apply(plan.steps(others)).isViolated()) {
+                return result;
+            }
+        } catch (HarnessException brokenOff) {
+            progress.accept(
+                    "the violation stands, because the control run could not finish: " + brokenOff.getMessage());
+            return result;
+        }
         return new TestResult(
                 result.spec(),
                 result.schedule(),

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -163,7 +162,9 @@ public final class ProcessNemesis {
                 : List.of();
     }
 
-private boolean kill(long id) { return own.disks().withoutStall(servers.place(id).directory(), () -> servers.kill(id)); }
+    private boolean kill(long id) {
+        return own.disks().withoutStall(servers.place(id).directory(), () -> servers.kill(id));
+    }
 
     private String clockOf(long id) {
         String reading = clocks.reading(servers.place(id));

@@ -54,14 +54,17 @@ record Availability(Duration claim, List<String> mustSurvive) {
 
     /** The verdict, with the longest wait for each set of absent servers. */
     Verdict check(History history, List<Period> periods) {
- Verdict verdict = check(history, periods, Set.of("cas", "txn"));
- // A failed comparison has read the value, but a server that cannot commit may abort every transaction.
- return verdict instanceof Verdict.Valid && check(history, periods, Set.of("cas")) instanceof Verdict.Invalid outage
-   ? new Verdict.Unknown(outage.explanation() + "; all transactions were aborted as if by conflicts: lower --clients") : verdict;
- }
+        Verdict verdict = check(history, periods, Set.of("cas", "txn"));
+        // A failed comparison has read the value, but a server that cannot commit may abort every transaction.
+        return verdict instanceof Verdict.Valid
+                        && check(history, periods, Set.of("cas")) instanceof Verdict.Invalid outage
+                ? new Verdict.Unknown(
+                        outage.explanation() + "; all transactions were aborted as if by conflicts: lower --clients")
+                : verdict;
+    }
 
- /** The failure of a {@code conditional} function can be a correct answer. */
- private Verdict check(History history, List<Period> periods, Set<String> conditional) {
+    /** The failure of a {@code conditional} function can be a correct answer. */
+    private Verdict check(History history, List<Period> periods, Set<String> conditional) {
         List<Operation> allWrites = history.operations().stream()
                 .filter(each -> NodeRequest.writes(
                         each.invocation().function(), each.invocation().value()))
@@ -148,8 +151,7 @@ record Availability(Duration claim, List<String> mustSurvive) {
     /** The error of a conditional write that has failed, without its values. */
     private static Optional<String> conflictOf(Operation write, Set<String> conditional) {
         return Optional.ofNullable(write.completion())
-                .filter(end ->
-                        end.type() == EventType.FAIL && conditional.contains(end.function()))
+                .filter(end -> end.type() == EventType.FAIL && conditional.contains(end.function()))
                 .map(Event::error)
                 .map(error -> error.replaceAll("\\d+", ""));
     }

@@ -81,9 +81,7 @@ final class MajorityMonitor {
                 .collect(Collectors.toSet());
         isClaimSuspended = active.of(Fault.class).stream()
                 .map(Step::fault)
-                .anyMatch(fault -> fault instanceof Fault.ClientLinks
-                        
-                        || ProcessNemesis.isOfClocks(fault));
+                .anyMatch(fault -> fault instanceof Fault.ClientLinks || ProcessNemesis.isOfClocks(fault));
     }
 
     synchronized void stop() {

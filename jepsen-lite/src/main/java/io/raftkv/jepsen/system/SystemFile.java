@@ -328,11 +328,13 @@ public final class SystemFile {
 
     /** Only transactions and registers have a choice. For the others, a claim that the workload does not check is refused. */
     private static Duration availability(YamlValue claim, String workload) {
- if (workload.equals("lock")) { throw claim.wrong("cannot hold while the holder of a lock stalls: test it with another workload"); }
- return time(claim);
-}
+        if (workload.equals("lock")) {
+            throw claim.wrong("cannot hold while the holder of a lock stalls: test it with another workload");
+        }
+        return time(claim);
+    }
 
-private static ConsistencyModel consistency(YamlValue claim, String workload) {
+    private static ConsistencyModel consistency(YamlValue claim, String workload) {
         if (workload.startsWith("txn-")) {
             return constant(
                     claim,

@@ -241,7 +241,7 @@ final class SystemServers implements ServerProcesses {
     List<Long> healthy() {
         return table.active().stream()
                 .filter(id -> wasReady(id) && !isImpaired(id) && !reserved.contains(id))
-.filter(id -> !machines.disks().isStalled(place(id).directory()))
+                .filter(id -> !machines.disks().isStalled(place(id).directory()))
                 .toList();
     }
 
@@ -252,10 +252,10 @@ final class SystemServers implements ServerProcesses {
 
     /** Stops a reserved server as its description says, or else kills it. Returns whether it was running, and needed no kill. */
     boolean stopGracefully(long id) {
- return machines.disks().withoutStall(place(id).directory(), () -> stopOrKill(id));
-}
+        return machines.disks().withoutStall(place(id).directory(), () -> stopOrKill(id));
+    }
 
-private boolean stopOrKill(long id) {
+    private boolean stopOrKill(long id) {
         Commands commands = system.commandsOf(id);
         List<TestedProcess> processes = table.beginStop(id);
         boolean hasStopped = !processes.isEmpty()

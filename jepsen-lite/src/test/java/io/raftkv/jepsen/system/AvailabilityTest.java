@@ -105,17 +105,27 @@ class AvailabilityTest {
                 .containsExactly(2L, 3L);
     }
 
-@Test
-void abortedTransactionsAloneDoNotShowAvailability() {
- var events = new ArrayList<Event>();
- var append = List.of(List.of("append", "k", 1));
- for (long second = 0; second < 30; second++) {
-  events.add(new Event(second * SECOND, 0, EventType.INVOKE, "txn", null, append, null, "n2"));
-  events.add(new Event(second * SECOND, 0, second == 0 ? EventType.OK : EventType.FAIL, "txn", null, append, second == 0 ? null : "aborted", "n2"));
- }
- var period = new Period(10 * SECOND, 25 * SECOND, List.of("n1"), List.of());
+    @Test
+    void abortedTransactionsAloneDoNotShowAvailability() {
+        var events = new ArrayList<Event>();
+        var append = List.of(List.of("append", "k", 1));
+        for (long second = 0; second < 30; second++) {
+            events.add(new Event(second * SECOND, 0, EventType.INVOKE, "txn", null, append, null, "n2"));
+            events.add(new Event(
+                    second * SECOND,
+                    0,
+                    second == 0 ? EventType.OK : EventType.FAIL,
+                    "txn",
+                    null,
+                    append,
+                    second == 0 ? null : "aborted",
+                    "n2"));
+        }
+        var period = new Period(10 * SECOND, 25 * SECOND, List.of("n1"), List.of());
 
- assertThat(new Availability(Duration.ofSeconds(5), List.of("n1")).check(new History(events), List.of(period)))
-   .isInstanceOfSatisfying(Verdict.Unknown.class, doubt -> assertThat(doubt.explanation()).contains("aborted"));
-}
+        assertThat(new Availability(Duration.ofSeconds(5), List.of("n1")).check(new History(events), List.of(period)))
+                .isInstanceOfSatisfying(
+                        Verdict.Unknown.class,
+                        doubt -> assertThat(doubt.explanation()).contains("aborted"));
+    }
 }

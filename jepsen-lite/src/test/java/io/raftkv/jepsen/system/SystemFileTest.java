@@ -168,8 +168,9 @@ class SystemFileTest {
         assertThat(Schedule.parse(schedule.toString())).isEqualTo(schedule);
     }
 
-@Test
-void aLockCannotClaimAvailability() {
- assertThatThrownBy(() -> read(PLAIN.replace("lin-kv", "lock") + "writes-resume-within: 5s\n")).hasMessageContainingAll("line 5: ", "another workload");
-}
+    @Test
+    void aLockCannotClaimAvailability() {
+        assertThatThrownBy(() -> read(PLAIN.replace("lin-kv", "lock") + "writes-resume-within: 5s\n"))
+                .hasMessageContainingAll("line 5: ", "another workload");
+    }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.junit;
 
-import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -114,8 +114,11 @@ final class ClusterProcess {
     /** Returns when the servers and their files are gone. */
     void stop() {
         process.destroy();
-        if (process.onExit().completeOnTimeout(process, 1, TimeUnit.MINUTES).join().isAlive()) {
- process.destroyForcibly(); // its shell then cleans up
-}
+        if (process.onExit()
+                .completeOnTimeout(process, 1, TimeUnit.MINUTES)
+                .join()
+                .isAlive()) {
+            process.destroyForcibly(); // its shell then cleans up
+        }
     }
 }

@@ -132,16 +132,22 @@ final class LiveCommands {
 
     /** A leader that was just cut off still says that it leads, so this waits for one that a connected majority follows. */
     LocalMember awaitLeader() {
-return cluster.await("no server leads a majority", statuses -> ClusterView.leader(statuses).filter(leader -> hasMajority(leader, statuses)).map(Map.Entry::getKey));
-}
+        return cluster.await(
+                "no server leads a majority",
+                statuses -> ClusterView.leader(statuses)
+                        .filter(leader -> hasMajority(leader, statuses))
+                        .map(Map.Entry::getKey));
+    }
 
-private boolean hasMajority(Map.Entry<LocalMember, LocalStatus> leader, Map<LocalMember, LocalStatus> statuses) {
- long term = leader.getValue().term();
- long supporters = statuses.entrySet().stream()
-   .filter(server -> server.getValue().hasLeader() && server.getValue().term() == term)
-   .filter(server -> network.connects(leader.getKey(), server.getKey())).count();
- return 2 * supporters > cluster.state().members().size();
-}
+    private boolean hasMajority(Map.Entry<LocalMember, LocalStatus> leader, Map<LocalMember, LocalStatus> statuses) {
+        long term = leader.getValue().term();
+        long supporters = statuses.entrySet().stream()
+                .filter(server ->
+                        server.getValue().hasLeader() && server.getValue().term() == term)
+                .filter(server -> network.connects(leader.getKey(), server.getKey()))
+                .count();
+        return 2 * supporters > cluster.state().members().size();
+    }
 
     /** Like {@link #execute}, but for a test: a role waits for an election, and a start for its server. */
     String executeAndWait(List<String> words) {

@@ -32,7 +32,7 @@ final class TemporaryCluster {
             """;
 
     private static final Duration CLEANER_INTERVAL = Duration.ofMillis(100);
-private static final int FAILED = 1;
+    private static final int FAILED = 1;
 
     private final EventLog events = new EventLog();
     private final Path directory;
@@ -56,7 +56,7 @@ private static final int FAILED = 1;
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp, "clean-up"));
         Thread.ofPlatform().name("process-ids").daemon().start(this::keepCleanerInformed);
-var out = new PrintStream(events, true, UTF_8);
+        var out = new PrintStream(events, true, UTF_8);
         var plain = new ProcessCluster(new ClusterFile(directory), ServerLauncher.fromSystemProperty(), out);
         plain.prepare(members);
         supervisor = new Supervisor(plain, members, /* startsInSlowMotion= */ false, html, out);
@@ -84,7 +84,9 @@ var out = new PrintStream(events, true, UTF_8);
 
     private void follow(ClusterEvents watch) {
         try {
-            while (true) { watch.step(); }
+            while (true) {
+                watch.step();
+            }
         } catch (InterruptedException | StartRefusedException cleanedUp) {
             // This process is ending.
         }
@@ -98,12 +100,17 @@ var out = new PrintStream(events, true, UTF_8);
     }
 
     private void keepCleanerInformed() {
- try { while (true) { tellCleaner(); Thread.sleep(CLEANER_INTERVAL); } } catch (IOException | InterruptedException cleanedUp) {
-   // This process is ending.
- }
-}
+        try {
+            while (true) {
+                tellCleaner();
+                Thread.sleep(CLEANER_INTERVAL);
+            }
+        } catch (IOException | InterruptedException cleanedUp) {
+            // This process is ending.
+        }
+    }
 
-private void tellCleaner() throws IOException {
+    private void tellCleaner() throws IOException {
         cleaner.outputWriter()
                 .append(processes().stream()
                         .map(process -> " " + process.pid())

@@ -1,11 +1,9 @@
 package io.raftkv.benchmarks.compare.kv;
 
-import io.raftkv.benchmarks.compare.Samples;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Option;
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
 import io.raftkv.benchmarks.compare.ComparisonReport;
+import io.raftkv.benchmarks.compare.Samples;
 import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
@@ -13,7 +11,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code benchmarks/bin/compare kv}. */
 @Command(
@@ -26,14 +26,16 @@ public final class KvCommand implements Callable<Integer> {
     private final ComparisonOptions options = new ComparisonOptions();
 
     @Option(names = "--only-go", description = "only the rows with etcd's load generator, in half the time")
-private boolean onlyGo;
+    private boolean onlyGo;
 
-@Override public Integer call() throws IOException, InterruptedException {
- var goClients = EtcdBenchmark.installed();
- if (onlyGo && goClients.isEmpty()) {
-  System.err.println("compare: --only-go needs benchmark on the PATH; build tools/benchmark of etcd's sources");
-  return ExitCode.USAGE;
- }
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var goClients = EtcdBenchmark.installed();
+        if (onlyGo && goClients.isEmpty()) {
+            System.err.println(
+                    "compare: --only-go needs benchmark on the PATH; build tools/benchmark of etcd's sources");
+            return ExitCode.USAGE;
+        }
         var kinds = ServerKind.present();
         if (!kinds.contains(ServerKind.ETCD)) {
             System.err.println("compare: etcd is not on the PATH, measuring only raft-kv; to compare,"

@@ -82,7 +82,8 @@ public final class FencingChecker implements Checker {
                 ? new Verdict.Unknown(holders.size() + " clients acquired the lock, but none of them wrote")
                 : new Verdict.Valid(holders.size() + " holders wrote " + writes + " times, in the order of their"
                         + " tokens; "
-                        + refused + " writes of former holders were refused" + (refused == 0 ? ", so the fencing itself was not tested" : ""));
+                        + refused + " writes of former holders were refused"
+                        + (refused == 0 ? ", so the fencing itself was not tested" : ""));
     }
 
     private static void keepHighest(Map<Long, Operation> newest) throws UnsuitableEventException {
@@ -123,9 +124,14 @@ public final class FencingChecker implements Checker {
         throw acquire.wrongAnswer("a token");
     }
 
-private static boolean isRefusedAsStale(Arguments write, @Nullable Entry<Long, Operation> newest) throws UnsuitableEventException {
- Event completion = write.operation().completion();
- boolean isSuperseded = newest != null && write.asked() instanceof Long token && token(new Arguments(newest.getValue())) > token;
- return completion != null && completion.type() == EventType.FAIL && (isSuperseded || STALE.equals(completion.error()));
-}
+    private static boolean isRefusedAsStale(Arguments write, @Nullable Entry<Long, Operation> newest)
+            throws UnsuitableEventException {
+        Event completion = write.operation().completion();
+        boolean isSuperseded = newest != null
+                && write.asked() instanceof Long token
+                && token(new Arguments(newest.getValue())) > token;
+        return completion != null
+                && completion.type() == EventType.FAIL
+                && (isSuperseded || STALE.equals(completion.error()));
+    }
 }
