@@ -48,7 +48,7 @@ class ServerLogTest {
                         line("ERROR", "node failed and no longer answers requests " + cause),
                         STARTED,
                         line("ERROR", "server stops because it has failed " + cause)))
-                .containsExactly(Problem.DATA_LOST);
+                .containsExactly(Problem.WRITES_LOST);
     }
 
     @Test
