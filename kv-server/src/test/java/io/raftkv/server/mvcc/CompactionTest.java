@@ -12,6 +12,7 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The rules for Compact, and the visible effects of freeing obsolete versions. */
@@ -252,5 +253,14 @@ class CompactionTest {
                 .hasMessage("etcdserver: mvcc: required revision has been compacted");
         assertThatThrownBy(() -> store.store.hash(4))
                 .hasMessage("etcdserver: mvcc: required revision is a future revision");
+    }
+
+    @Test
+    void aCopyKeepsAllVersionsAfterTheCompactionAndOneBeforeIt() {
+        var kept = new KeptVersions(5);
+
+        assertThat(LongStream.of(7, 6, 4, 3)
+                        .filter(main -> kept.keeps(VersionKey.of(Requests.bytes("a"), main, 0, VersionKey.Kind.PUT))))
+                .containsExactly(7L, 6L, 4L);
     }
 }

@@ -185,4 +185,18 @@ class StoredLeasesTest {
             leases.forEach(this::recorded);
         }
     }
+
+    @Test
+    void aKeyThatHasMovedOutlivesItsFormerLease() throws Exception {
+        var running = new MvccStore(new MemoryStore());
+        try (var batch = running.newBatch()) {
+            grant(batch, LEASE);
+            batch.put(Requests.put("moved", "").setLease(LEASE).build());
+            batch.put(Requests.put("moved", "").build());
+            batch.revoke(LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+            batch.commit(1);
+        }
+
+        assertThat(running.range(Requests.get("moved").build()).getCount()).isOne();
+    }
 }

@@ -9,6 +9,7 @@ import io.raftkv.server.auth.Users;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AuthChangesTest {
@@ -140,5 +141,13 @@ class AuthChangesTest {
         apply(Users.delete("ann"));
         apply(Users.add("ann"));
         assertThat(state.recognizes(later)).isFalse();
+    }
+
+    @Test
+    void onlyAClientWithoutUserAndTokenIsAnonymous() {
+        assertThat(List.of(
+                        Caller.ANONYMOUS, Caller.UNRECOGNIZED, Caller.MEMBER, Caller.of("root", 0), Caller.of("", 1)))
+                .filteredOn(Caller::isAnonymous)
+                .containsExactly(Caller.ANONYMOUS);
     }
 }
