@@ -7,6 +7,9 @@ import time
 import uuid
 from typing import Any
 
+# A server repairs its stream from the Raft log, until it compacts that at 8 MiB. Small messages would not get there in one run.
+PADDING = "x" * 16_000
+
 
 class Connection:
     def __init__(self, address: str) -> None:
@@ -40,7 +43,7 @@ class Connection:
 
 def perform(server: Connection, request: dict[str, Any]) -> dict[str, Any]:
     if request["type"] == "add":
-        server.ask(f"element.{request['element']}", request["element"])
+        server.ask(f"element.{request['element']}", PADDING)
         return {"type": "ok"}
     info = server.info()
     if not info["cluster"].get("leader"):
