@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import static io.raftkv.raft.storage.StoredServer.IDENTITY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.sim.SimulatedDisk;
@@ -132,5 +133,15 @@ class JournalTest {
             }
         }
         return bytes;
+    }
+
+    @Test
+    void journalOfAnotherServerIsRefused() throws IOException {
+        var disk = new SimulatedDisk("disk", new Random(1));
+        append(Journal.open(disk, IDENTITY, OPTIONS, batches -> {}), 1);
+
+        assertThatThrownBy(() -> Journal.open(disk, new Identity(IDENTITY.clusterId(), 1), OPTIONS, batches -> {}))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("belongs to");
     }
 }

@@ -19,6 +19,7 @@ import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.SnapshotMetadata;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -217,5 +218,21 @@ class LogResetTest {
             assertThatThrownBy(() -> storage.write(List.of(new Write.Append(tooOld))))
                     .isInstanceOf(InvariantViolation.class);
         }
+    }
+
+    /** The new segment may have the name of an old one. */
+    @Test
+    void oldSegmentsAreDurablyDeletedBeforeANewOneIsCreated() throws IOException {
+        var calls = new ArrayList<String>();
+        var observed = (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    calls.add(method.getName());
+                    return method.invoke(disk, arguments);
+                });
+
+        LogReset.finish(observed, StoredServer.IDENTITY, snapshot(28, 4));
+
+        assertThat(calls.subList(0, calls.indexOf("create")))
+                .containsSubsequence("delete", "delete", "delete", "forceDirectory");
     }
 }
