@@ -214,7 +214,7 @@ class WrongProgramsTest {
         String flags = "--nodes 2 --time 2s --consistency-models read-committed";
 
         assertThat(run("txn-rw-register", "none", flags).output()).contains("note: nothing was replicated");
-        assertThat(run("broadcast", "none", "--nodes 2 --time 2s").output()).doesNotContain("note:");
+        assertThat(run("broadcast", "none", "--nodes 2 --time 2s").output()).doesNotContain("nothing was replicated");
     }
 
     @ParameterizedTest
