@@ -295,6 +295,16 @@ class CampaignTest {
         }
 
         @Override
+        public boolean needsConfirmation() {
+            return !canBeShrunk();
+        }
+
+        @Override
+        public boolean canBeShrunk() {
+            return plan.spec().sequence().isEmpty();
+        }
+
+        @Override
         public void runClientsAndFaults() {}
 
         @Override
