@@ -126,7 +126,8 @@ final class LiveCommands {
                         yield subject + " will lose its next response";
                     }
                     default ->
-                        throw new StartRefusedException(subject + " can get only isolate, slow and lose-response");
+                        throw new StartRefusedException("the commands for " + subject
+                                + " are isolate, slow and lose-response, not '" + words.getFirst() + "'");
                 });
     }
 

@@ -135,7 +135,9 @@ final class TemporaryCluster {
             builder.environment().put(name, supervisor.cluster().state().clientUrls());
         }
         builder.environment().put(DIRECTORY_VARIABLE, directory.toString());
-        int status = builder.start().waitFor();
+        Process test = builder.start();
+        tellCleaner();
+        int status = test.waitFor();
         if (status != 0) {
             System.err.println("The faults and events of the cluster:\n" + events.text());
         }
@@ -150,12 +152,20 @@ final class TemporaryCluster {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             var words = List.of(line.strip().split("\\s+"));
             try {
-                out.println(
-                        json("result", words.equals(List.of("events")) ? events.text() : supervisor.execute(words)));
+                out.println(json("result", answer(words)));
             } catch (StartRefusedException refused) {
                 out.println(json("error", String.valueOf(refused.getMessage())));
             }
         }
+    }
+
+    private String answer(List<String> words) {
+        ProcessCluster cluster = supervisor.cluster();
+        return switch (words.getFirst()) {
+            case "events" -> events.text();
+            case "status" -> StatusTable.json(cluster.state(), cluster.statuses());
+            default -> supervisor.execute(words);
+        };
     }
 
     private static String json(String field, String text) {

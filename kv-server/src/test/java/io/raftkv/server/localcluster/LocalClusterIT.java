@@ -93,6 +93,26 @@ class LocalClusterIT {
     }
 
     @Test
+    void execGivesItsCommandAClusterOfItsOwnAndExplainsAFailure() throws Exception {
+        String output = cluster(
+                7, "--size=1", "exec", "sh", "-c", "echo at $ETCD_ENDPOINTS; bin/cluster status --json; exit 7");
+
+        assertThat(output)
+                .containsSubsequence("at http://", "\"leader\":true", "The faults and events")
+                .doesNotContain("n2");
+    }
+
+    @Test
+    void pipeAnswersEachLineAndEndsWithItsInput() throws Exception {
+        var process = launch("--size=1", "pipe");
+        process.outputWriter(UTF_8).append("leader\nnonsense\nstatus\n").close();
+
+        assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
+                .containsSubsequence("{\"result\":\"n1\"}\n{\"error\":", "\n{\"result\":", "servers");
+        assertThat(process.waitFor()).isZero();
+    }
+
+    @Test
     void statusListsTheFaultsInForceUntilTheyAreHealed() throws Exception {
         cluster(0, "partition", "--one-way", "n1", "n2");
         cluster(0, "clock", "n3", "-2s");
@@ -189,14 +209,18 @@ class LocalClusterIT {
     }
 
     private static String cluster(int status, String... arguments) throws Exception {
+        var process = launch(arguments);
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(status);
+        return output;
+    }
+
+    private static Process launch(String... arguments) throws Exception {
         var command = new ArrayList<>(List.of("bin/cluster", "--data-dir=" + directory));
         command.addAll(List.of(arguments));
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("raftkv_accept_old_build", "yes"); // never run Maven inside Maven
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        var process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as(output).isEqualTo(status);
-        return output;
+        return builder.start();
     }
 }
