@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +61,7 @@ class RolledBackDiskIT {
             assertThatThrownBy(() -> cluster.startWith(1)).hasMessageContaining(EVIDENCE);
             assertThat(kvutl("diagnose --data-dir=" + cluster.data(1)).failed()).contains(EVIDENCE);
             Path kept = Files.move(cluster.data(1), directory.resolve("kept"));
+            moveMarkerToFirstKeyspace(kept);
             kvutl("recover " + cluster.data(2) + " " + kept + " --data-dir=" + cluster.data(1))
                     .ok();
             cluster.start(1);
@@ -76,5 +79,15 @@ class RolledBackDiskIT {
     private static void replace(Path data, Path copy) throws IOException {
         DirectoryTree.delete(data);
         Files.move(copy, data);
+    }
+
+    /** Any keyspace may be the first to notice the loss. */
+    private static void moveMarkerToFirstKeyspace(Path data) throws IOException {
+        String name = MarkerFile.LOST_WRITES.name();
+        try (var files = Files.walk(data)) {
+            for (Path marker : files.filter(file -> file.endsWith(name)).toList()) {
+                Files.move(marker, data.resolve("raft").resolve(name), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkv.raft.host.StoppedHost;
 import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
@@ -279,6 +280,10 @@ public final class StoppedMember implements AutoCloseable {
         if (!disk.exists("identity")) {
             damage.add("the directory 'raft' is missing or incomplete");
             return null;
+        }
+        if (DataParts.lostWrites(original).isPresent()) {
+            // The server stopped at the first evidence, but the rolled-back disk held the other keyspaces, too.
+            MarkerFile.LOST_WRITES.set(disk);
         }
         for (int attempt = 1; attempt <= 2; attempt++) {
             try {
