@@ -37,6 +37,8 @@ class LostStateTest {
                 node.propose(ByteBuffer.allocate(1)).join();
                 return node.status().firstLogIndex() > 1;
             });
+            // The status is ahead of the disk, which has the compaction once it has a later entry.
+            node.propose(ByteBuffer.allocate(1)).join();
         }
     }
 
