@@ -19,7 +19,7 @@ os.fsync(os.open(data, os.O_RDONLY))
 log.seek(0)
 writes = [(0.0, *json.loads(line)) for line in log]
 lock = threading.Lock()
-grants, tokens, elements = [], [None], []
+grants, released, tokens, elements = [], [0], [None], []
 
 
 def value(key: int, age: int) -> object:
@@ -30,13 +30,18 @@ def value(key: int, age: int) -> object:
 
 def perform_in_memory(request: dict) -> dict:
     if request["type"] == "acquire":  # the lock expires at every tenth attempt to take it
-        grants.append(len(grants) % 10 == 0 or len(tokens) < 2)
+        if bug == "never-expires":
+            grants.append(released[-1] == sum(grants))
+        else:
+            grants.append(len(grants) % 10 == 0 or len(tokens) < 2)
         return {"type": "ok", "token": sum(grants)} if grants[-1] else {"type": "fail", "error": "taken"}
     if request["type"] == "write":
         if request["token"] < sum(grants) and bug != "unfenced":
             return {"type": "fail", "error": "lost"}
         tokens.append(request["token"])
         return {"type": "ok", "previous": tokens[-2]}
+    if request["type"] == "release":
+        released.append(max(released[-1], request["token"]))
     if request["type"] == "add":
         elements.extend([request["element"]] * (2 if bug == "adds-twice" else 1))
     return {"type": "ok", "value": elements}

@@ -3,6 +3,9 @@ package io.raftkv.jepsen.node;
 import com.google.common.collect.Lists;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.FencingChecker;
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,5 +94,17 @@ final class FencedLockWorkload implements NodeWorkload {
     @Override
     public Checker checker() {
         return new FencingChecker();
+    }
+
+    @Override
+    public Verdict tested(History history) {
+        try {
+            return FencingChecker.hasRefusedStaleWrite(history)
+                    ? new Verdict.Valid("")
+                    : new Verdict.Unknown("no former holder of the lock was refused a write, so the fencing was not"
+                            + " tested; shorten the lease to a few seconds, or add faults that last longer than it");
+        } catch (UnsuitableEventException e) {
+            return new Verdict.Unknown(String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -72,6 +73,11 @@ public interface NodeWorkload {
     }
 
     Checker checker();
+
+    /** Unknown if the history lacks the situation in which the {@link #checker} could find a violation. */
+    default Verdict tested(History history) {
+        return new Verdict.Valid("");
+    }
 
     /** What the {@link DurabilityChecker} must check; empty if there is no data, or {@link #checker} finds each lost write. */
     default Optional<DurabilityChecker.Data> data() {

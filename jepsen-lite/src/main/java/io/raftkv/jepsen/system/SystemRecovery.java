@@ -310,7 +310,8 @@ final class SystemRecovery {
 
     /** Adds the findings about the whole history. */
     void judge(Verdict tested, List<Finding> findings) {
-        findings.add(new Finding("test", Examination.both(tested, kinds().verdict())));
+        Verdict served = Examination.both(tested, kinds().verdict());
+        findings.add(new Finding("test", Examination.both(served, workload.tested(history()))));
         findings.add(new Finding(workload.checker().name(), withLimit.apply(check())));
     }
 

@@ -179,11 +179,24 @@ class SystemVerdictIT {
     @ParameterizedTest
     @CsvSource({"lock, none, 0", "lock, unfenced, 1", "set, none, 0", "set, adds-twice, 1"})
     void locksAndSetsAreCheckedStrictly(String workload, String bug, int status) throws Exception {
+        describeWorkload(workload, bug);
+
+        assertStatus(status, "--nemesis none --time 4s");
+    }
+
+    @Test
+    void lockThatNobodyHasLostIsNotGood() throws Exception {
+        describeWorkload("lock", "never-expires");
+
+        assertStatus(2, "--nemesis none --time 4s");
+
+        assertThat(output).contains("no former holder of the lock was refused a write");
+    }
+
+    private void describeWorkload(String workload, String bug) throws Exception {
         describeRegisters(bug);
         Path file = directory.resolve("system.yaml");
         Files.writeString(file, Files.readString(file).replace("lin-kv", workload));
-
-        assertStatus(status, "--nemesis none --time 4s");
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Map.Entry;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * can write.
  *
  * <p>{@code acquire} answers a token, which is higher than all earlier ones. {@code write} with a token answers the
- * token of the previous write, or nil if there was none. {@code release} of a token releases the lock, and {@code read} is ignored.
- * The {@link
- * HandoverChecker} judges its own operations.
+ * token of the previous write, or nil if there was none. {@code release} of a token releases the lock, and
+ * {@code read} is ignored. The {@link HandoverChecker} judges its own operations.
  */
 public final class FencingChecker implements Checker {
 
@@ -35,9 +35,6 @@ public final class FencingChecker implements Checker {
     @Override
     public Verdict check(History history) throws UnsuitableEventException {
         Map<Long, Operation> holders = new HashMap<>();
-        // Acquisitions by the event at which they completed. keepHighest() then replaces each by the one with the
-        // highest token so far.
-        var newest = new TreeMap<Long, Operation>();
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
             if (arguments.function().equals("acquire") && arguments.isAnswered()) {
@@ -46,10 +43,9 @@ public final class FencingChecker implements Checker {
                     return Violations.violation(
                             "same token", "two clients acquired the lock with the same token", other, operation);
                 }
-                newest.put(operation.completedAt(), operation);
             }
         }
-        keepHighest(newest);
+        var newest = newestAcquisitions(history);
         int writes = 0;
         int refused = 0;
         for (Operation operation : history.operations()) {
@@ -86,7 +82,32 @@ public final class FencingChecker implements Checker {
                         + (refused == 0 ? ", so the fencing itself was not tested" : ""));
     }
 
-    private static void keepHighest(Map<Long, Operation> newest) throws UnsuitableEventException {
+    /**
+     * Whether a write of a former holder has failed. Without one, {@link #check} cannot tell a fenced lock from any other.
+     *
+     * @throws UnsuitableEventException if an acquisition has no token
+     */
+    public static boolean hasRefusedStaleWrite(History history) throws UnsuitableEventException {
+        var newest = newestAcquisitions(history);
+        for (Operation operation : history.operations()) {
+            var arguments = new Arguments(operation);
+            if (arguments.function().equals("write")
+                    && isRefusedAsStale(arguments, newest.lowerEntry(operation.invokedAt()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** For each event at which an acquisition completed, the one with the highest token so far. */
+    private static NavigableMap<Long, Operation> newestAcquisitions(History history) throws UnsuitableEventException {
+        var newest = new TreeMap<Long, Operation>();
+        for (Operation operation : history.operations()) {
+            var arguments = new Arguments(operation);
+            if (arguments.function().equals("acquire") && arguments.isAnswered()) {
+                newest.put(operation.completedAt(), operation);
+            }
+        }
         Operation highest = null;
         for (Entry<Long, Operation> entry : newest.entrySet()) {
             if (highest == null || token(new Arguments(highest)) < token(new Arguments(entry.getValue()))) {
@@ -94,6 +115,7 @@ public final class FencingChecker implements Checker {
             }
             entry.setValue(highest);
         }
+        return newest;
     }
 
     private static Verdict violation(Arguments write, @Nullable Entry<Long, Operation> newest)

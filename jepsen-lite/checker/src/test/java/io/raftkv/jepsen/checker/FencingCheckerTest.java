@@ -64,6 +64,16 @@ class FencingCheckerTest {
         assertThat(check()).isInstanceOf(Verdict.Unknown.class);
     }
 
+    @Test
+    void fencingIsTestedOnlyByAFailedWriteOfAFormerHolder() throws UnsuitableEventException {
+        recorder.done(1, "acquire", null, 5L).invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L);
+        recorder.done(2, "acquire", null, 8L).invoke(3, "write", 5L).event(3, EventType.INFO, "write", 5L);
+        assertThat(FencingChecker.hasRefusedStaleWrite(recorder.history())).isFalse();
+
+        recorder.invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L);
+        assertThat(FencingChecker.hasRefusedStaleWrite(recorder.history())).isTrue();
+    }
+
     private Verdict check() throws UnsuitableEventException {
         return new FencingChecker().check(recorder.history());
     }
