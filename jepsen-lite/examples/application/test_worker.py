@@ -19,7 +19,10 @@ class Worker:
     def call(self, path, **body):
         with contextlib.closing(http.client.HTTPConnection(self.address, timeout=60)) as server:
             server.request("POST", "/v3/" + path, json.dumps(body))
-            return json.load(server.getresponse())
+            response = server.getresponse()
+            if response.status != 200:
+                raise OSError(response.read().decode())
+            return json.load(response)
 
     def lock(self):
         lease = self.call("lease/grant", TTL=3)["ID"]

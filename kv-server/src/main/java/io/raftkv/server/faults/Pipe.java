@@ -11,13 +11,14 @@ import io.netty.util.ReferenceCountUtil;
 import io.raftkv.raft.sim.LinkConditions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the data of one connection of a {@link Proxy} to the other, in order and as the {@link Wire} allows. Both
- * connections are on the same event loop, which runs everything here except {@link #wake} and {@link #reset}.
+ * connections are on the same event loop, which runs everything here except where a method says otherwise.
  */
 final class Pipe extends ChannelInboundHandlerAdapter {
 
@@ -46,7 +47,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     private final Deque<Parcel> waiting = new ArrayDeque<>();
     private int waitingBytes;
     private long lastDue = System.nanoTime();
-    private boolean isScheduled;
+    private @Nullable Future<?> timer;
 
     Pipe(Wire wire, Channel source, Channel sink) {
         this.wire = wire;
@@ -108,12 +109,11 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
 
     private void deliverIn(long nanos) {
-        if (!isScheduled) {
-            isScheduled = true;
-            var unused = source.eventLoop()
+        if (timer == null) {
+            timer = source.eventLoop()
                     .schedule(
                             () -> {
-                                isScheduled = false;
+                                timer = null;
                                 deliver();
                             },
                             nanos,
@@ -124,6 +124,21 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     /** Must be called when the wire may let more through than before. Any thread may call it. */
     void wake() {
         source.eventLoop().execute(this::deliver);
+    }
+
+    /** Makes all waiting data due now. Any thread may call it. */
+    void expedite() {
+        source.eventLoop().execute(() -> {
+            lastDue = System.nanoTime();
+            for (int left = waiting.size(); left > 0; left--) {
+                waiting.add(new Parcel(lastDue, waiting.removeFirst().content()));
+            }
+            if (timer != null) {
+                timer.cancel(false);
+                timer = null;
+            }
+            deliver();
+        });
     }
 
     /** Resets both connections. Any thread may call it. */

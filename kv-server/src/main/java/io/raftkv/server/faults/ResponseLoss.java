@@ -1,5 +1,7 @@
 package io.raftkv.server.faults;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
@@ -11,10 +13,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 
 /**
  * Breaks a client's connection when the server answers its next request, so that the request has its effect, but the client cannot
- * know. In HTTP/2, only a call whose request has ended counts, so pings, watches and the renewals of leases do not. Thread-safe.
+ * know. Pings, watches and the renewals of leases do not count: in HTTP/2 their request never ends, and in HTTP/1 they are known by
+ * their path. Thread-safe.
  */
 public final class ResponseLoss {
     private static final int PREFACE_BYTES = 24;
@@ -27,9 +31,26 @@ public final class ResponseLoss {
     private static final short PREFACE_START = 0x5052;
 
     /** Stands for the only request that HTTP/1 has at a time. */
-    private static final int OF_HTTP_1 = 0;
+    private static final Frame OF_HTTP_1 = new Frame(HEADERS, END_STREAM, 0);
+
+    /** The beginning of a request of HTTP/1 that is not a stream, or of a response other than "100 Continue". */
+    private static final Pattern START_LINE =
+            Pattern.compile("[A-Z]+ (?!/v3\\w*/(watch|lease/keepalive|election/observe))/|HTTP/1\\.\\d [2-5]");
+
+    private static final int START_LINE_BYTES = 64;
 
     private final AtomicBoolean isArmed = new AtomicBoolean();
+    private final Runnable onLoss;
+
+    /** Tells nobody of a loss. */
+    public ResponseLoss() {
+        this(() -> {});
+    }
+
+    /** Runs {@code onLoss}, which must not block, on the proxy's thread just before it breaks a connection. */
+    public ResponseLoss(Runnable onLoss) {
+        this.onLoss = onLoss;
+    }
 
     /** Sets whether the response to the next request, on any connection, is lost. */
     public void setArmed(boolean armed) {
@@ -107,6 +128,7 @@ public final class ResponseLoss {
                 // A server may send the first headers before it has done anything.
                 boolean isResult = frame.type() == DATA || (frame.flags() & END_STREAM) != 0;
                 if (isResult && asked.remove(frame.stream()) && isArmed.getAndSet(false)) {
+                    onLoss.run();
                     Pipe.reset(context.channel());
                 }
             }
@@ -114,11 +136,14 @@ public final class ResponseLoss {
         }
 
         private List<Frame> framesOf(ByteBuf data, Frames direction) {
-            return isHttp2
-                    ? direction.read(data).stream()
-                            .filter(frame -> frame.type() == DATA || frame.type() == HEADERS)
-                            .toList()
-                    : List.of(new Frame(HEADERS, END_STREAM, OF_HTTP_1));
+            if (isHttp2) {
+                return direction.read(data).stream()
+                        .filter(frame -> frame.type() == DATA || frame.type() == HEADERS)
+                        .toList();
+            }
+            String start =
+                    data.toString(data.readerIndex(), Math.min(data.readableBytes(), START_LINE_BYTES), US_ASCII);
+            return START_LINE.matcher(start).lookingAt() ? List.of(OF_HTTP_1) : List.of();
         }
     }
 }

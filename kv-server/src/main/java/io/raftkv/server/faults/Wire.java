@@ -50,6 +50,11 @@ public final class Wire {
         this.conditions = conditions;
     }
 
+    /** Ends the delay of the data in transit, behind which all later data would have to wait. */
+    public void expedite() {
+        pipes.forEach(Pipe::expedite);
+    }
+
     /** Breaks all existing connections, as if their peer were lost. */
     public void reset() {
         pipes.forEach(Pipe::reset);

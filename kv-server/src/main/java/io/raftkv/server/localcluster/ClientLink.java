@@ -13,10 +13,11 @@ import java.util.stream.Collectors;
 final class ClientLink {
     private final Wire requests = new Wire();
     private final Wire responses = new Wire();
-    private final ResponseLoss loss = new ResponseLoss();
+    private final ResponseLoss loss;
     private final String endpoints;
 
-    ClientLink(Proxy proxy, List<LocalMember> members) {
+    ClientLink(Proxy proxy, List<LocalMember> members, Runnable onLostResponse) {
+        loss = new ResponseLoss(onLostResponse);
         endpoints = members.stream()
                 .map(member -> proxy.open(
                         new InetSocketAddress(LocalMember.HOST, 0),
@@ -52,6 +53,7 @@ final class ClientLink {
         loss.setArmed(false);
         for (Wire wire : List.of(requests, responses)) {
             wire.setConditions(LinkConditions.GOOD);
+            wire.expedite();
             wire.mend();
         }
     }

@@ -209,10 +209,11 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     @Command(description = "Shows the process, role and log of each server, and the faults in force.")
-    int status(@Option(names = "--json", description = "Print the servers as JSON.") boolean isJson) {
+    int status(@Option(names = "--json", description = "Print them as JSON.") boolean isJson) {
         var state = cluster().state();
         if (isJson) {
-            out.println(StatusTable.json(state, cluster().statuses()));
+            var faults = SupervisorFile.ofRunning(dataDir).map(supervisor -> supervisor.send(List.of("faults")));
+            out.println(StatusTable.json(state, cluster().statuses(), faults.orElse("")));
             return OK;
         }
         StatusTable.print(state, cluster().statuses(), out);
@@ -281,8 +282,10 @@ public final class ClusterCommand implements Callable<Integer> {
         return OK;
     }
 
-    @Command(description = "Cuts a server off from the other servers. Clients still reach it.")
-    int isolate(@Parameters(paramLabel = "N") String server) {
+    @Command(
+            description =
+                    "Cuts a server off from the other servers, while clients still reach it; or a client from all servers.")
+    int isolate(@Parameters(paramLabel = "N|CLIENT") String server) {
         return cut(List.of("isolate", server));
     }
 
@@ -305,8 +308,8 @@ public final class ClusterCommand implements Callable<Integer> {
         return status;
     }
 
-    @Command(description = "Delays each message from and to a server, as in: slow n2 200ms.")
-    int slow(@Parameters(paramLabel = "N") String server, @Parameters(paramLabel = "DELAY") String delay) {
+    @Command(description = "Delays each message from and to a server or a client, as in: slow n2 200ms.")
+    int slow(@Parameters(paramLabel = "N|CLIENT") String server, @Parameters(paramLabel = "DELAY") String delay) {
         return send(List.of("slow", server, delay));
     }
 

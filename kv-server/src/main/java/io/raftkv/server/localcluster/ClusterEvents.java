@@ -48,7 +48,7 @@ final class ClusterEvents {
      * Prints important log lines from now on. While a cluster starts, elections and unreachable peers are normal and
      * not worth printing.
      */
-    void showLogs() {
+    synchronized void showLogs() {
         logsShown = true;
     }
 
@@ -66,8 +66,8 @@ final class ClusterEvents {
                         && (supervisor == null || !supervisor.explainsEndOf(member))
                         // explainsEndOf waits for a restart in progress, so the file may have changed.
                         && cluster.state().process(member).equals(Optional.of(watched))) {
-                    out.println(member.name() + " died (pid " + watched.pid() + "); its last line: "
-                            + Objects.requireNonNull(logs.get(member)).lastLine());
+                    out.println(
+                            member.name() + " died (pid " + watched.pid() + "); its last line: " + lastLine(member));
                 }
             }
             var current = state.process(member);
@@ -89,7 +89,12 @@ final class ClusterEvents {
         return alive.isEmpty();
     }
 
-    private void tellNewLines() {
+    private synchronized String lastLine(LocalMember member) {
+        return Objects.requireNonNull(logs.get(member)).lastLine();
+    }
+
+    /** Prints what the servers have logged so far. Unlike {@link #step}, any thread may call it. */
+    synchronized void tellNewLines() {
         logs.forEach((member, log) -> log.newLines().stream()
                 .filter(line -> logsShown && LogTail.isImportant(line))
                 .filter(line -> supervisor == null || !TOLD_BETTER.matcher(line).find())

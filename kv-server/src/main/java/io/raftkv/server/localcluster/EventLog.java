@@ -15,6 +15,7 @@ final class EventLog extends OutputStream {
     private final long begun = System.nanoTime();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private final Deque<String> lines = new ArrayDeque<>();
+    private long dropped;
 
     @Override
     public synchronized void write(int next) {
@@ -26,10 +27,11 @@ final class EventLog extends OutputStream {
         line.reset();
         if (lines.size() > MAX_LINES) {
             lines.removeFirst();
+            dropped++;
         }
     }
 
     synchronized String text() {
-        return String.join("\n", lines);
+        return (dropped == 0 ? "" : "(" + dropped + " earlier lines are left out)\n") + String.join("\n", lines);
     }
 }

@@ -26,6 +26,21 @@ final class LiveCommands {
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
     private static final Duration LONGEST_JUMP = Duration.ofDays(365);
 
+    /** The most arguments of a command. A further one must not be ignored: {@code kill n1 n2} would spare n2. */
+    private static final Map<String, Integer> MAX_ARGUMENTS = Map.ofEntries(
+            Map.entry("heal", 0),
+            Map.entry("leader", 0),
+            Map.entry("endpoints", 1),
+            Map.entry("isolate", 1),
+            Map.entry("lose-response", 1),
+            Map.entry("kill", 1),
+            Map.entry("pause", 1),
+            Map.entry("resume", 1),
+            Map.entry("restart", 1),
+            Map.entry("rebuild", 1),
+            Map.entry("slow", 2),
+            Map.entry("clock", 2));
+
     private final ProcessCluster cluster;
     private final LocalNetwork network;
     private final SlowMotion slowMotion;
@@ -35,6 +50,9 @@ final class LiveCommands {
     private final Set<String> paused = ConcurrentHashMap.newKeySet();
     private final Set<String> killed = new HashSet<>();
     private final Map<String, Duration> jumps = new ConcurrentSkipListMap<>();
+
+    /** The servers that were paused during a {@code heal}, and whose clocks are repaired when they resume. */
+    private final Set<String> missedHeal = new HashSet<>();
 
     LiveCommands(
             ProcessCluster cluster,
@@ -59,6 +77,11 @@ final class LiveCommands {
      * @throws StartRefusedException if the command is wrong or impossible now
      */
     String execute(List<String> words) {
+        int allowed = MAX_ARGUMENTS.getOrDefault(words.getFirst(), words.size());
+        if (words.size() > 1 + allowed) {
+            throw new StartRefusedException("'" + words.get(1 + allowed) + "' is one argument too many for "
+                    + words.getFirst() + "; see --help");
+        }
         return switch (words.getFirst()) {
             case "put" -> clients.put(server(words), word(words, 2), word(words, 3));
             case "get" -> clients.get(server(words), word(words, 2), Get.Consistency.LINEARIZABLE);
@@ -106,7 +129,8 @@ final class LiveCommands {
             throw new StartRefusedException(
                     "the name of a client must be a word that names no server, such as A or worker-1");
         }
-        return network.openClient(client).endpoints();
+        return network.openClient(client, () -> terminal.println("the client " + client + " loses a response"))
+                .endpoints();
     }
 
     private String disturb(ClientLink client, List<String> words) throws IOException {
@@ -163,7 +187,9 @@ final class LiveCommands {
             return execute(words);
         }
         LocalMember server = server(words);
-        String result = execute(List.of(verb, server.name()));
+        var named = new ArrayList<>(words);
+        named.set(1, server.name());
+        String result = execute(named);
         var unused = cluster.await(
                 server.name() + " does not answer", statuses -> Optional.ofNullable(statuses.get(server)));
         return result;
@@ -267,13 +293,19 @@ final class LiveCommands {
     private String heal() throws IOException {
         network.heal();
         for (String name : List.copyOf(jumps.keySet())) {
-            if (!paused.contains(name) && cluster.state().isAlive(cluster.member(name))) {
-                ClusterView.post(cluster.member(name), ClockPage.PATH + "?heal");
-                jumps.remove(name);
-                slowMotion.clockWasReset(cluster.member(name));
+            if (paused.contains(name)) {
+                missedHeal.add(name);
+            } else if (cluster.state().isAlive(cluster.member(name))) {
+                healClock(cluster.member(name));
             }
         }
         return announce("the network is healed");
+    }
+
+    private void healClock(LocalMember server) {
+        ClusterView.post(server, ClockPage.PATH + "?heal");
+        jumps.remove(server.name());
+        slowMotion.clockWasReset(server);
     }
 
     private String control(String verb, String name) throws IOException {
@@ -288,6 +320,9 @@ final class LiveCommands {
             return result;
         }
         paused.remove(server);
+        if (missedHeal.remove(server) && verb.equals("resume")) {
+            healClock(cluster.member(server));
+        }
         if (!verb.equals("resume")) {
             jumps.remove(server);
             slowMotion.clockWasReset(cluster.member(server));

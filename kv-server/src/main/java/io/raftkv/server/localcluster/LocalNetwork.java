@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -47,8 +48,8 @@ final class LocalNetwork implements AutoCloseable {
     }
 
     /** The link of a client, which is opened at the first call. */
-    synchronized ClientLink openClient(String name) {
-        return clients.computeIfAbsent(name, absent -> new ClientLink(proxy, members));
+    synchronized ClientLink openClient(String name, Runnable onLostResponse) {
+        return clients.computeIfAbsent(name, absent -> new ClientLink(proxy, members, onLostResponse));
     }
 
     synchronized Optional<ClientLink> client(String name) {
@@ -104,9 +105,13 @@ final class LocalNetwork implements AutoCloseable {
     /** Ends all cuts and the delays of {@link #slow}. */
     synchronized void heal() {
         clients.values().forEach(ClientLink::heal);
+        var slowed = Set.copyOf(slow.keySet());
         slow.clear();
         applyDelays();
         for (Link link : links) {
+            if (slowed.contains(link.from()) || slowed.contains(link.to())) {
+                link.there().expedite();
+            }
             if (link.there().isCut()) {
                 link.there().reset(); // what was sent during the cut is lost, and does not arrive now
                 link.there().mend();

@@ -81,7 +81,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
 
     /** The same cluster, whose servers get these variables. */
     ProcessCluster withEnvironment(Function<LocalMember, Map<String, String>> environment) {
-        return new ProcessCluster(file, new ServerLauncher(launcher.script(), environment), out);
+        return new ProcessCluster(file, new ServerLauncher(launcher.script(), environment, launcher.listener()), out);
     }
 
     /**

@@ -16,8 +16,18 @@ import java.util.function.Function;
  *
  * @param script the path of {@code kv-server}
  * @param environment the variables that a server gets in addition to those of this process
+ * @param listener learns of each process before the server runs in it
  */
-record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> environment) {
+record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> environment, StartListener listener) {
+
+    /** Is called when a new child process exists. If it fails, or this process ends meanwhile, the child ends without effect. */
+    interface StartListener {
+        void childExists() throws IOException;
+    }
+
+    ServerLauncher(Path script, Function<LocalMember, Map<String, String>> environment) {
+        this(script, environment, () -> {});
+    }
 
     /** The system property with the directory of {@code kv-server}. The script {@code cluster} sets it. */
     static final String BIN_PROPERTY = "raftkv.bin";
@@ -36,15 +46,19 @@ record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> en
         return new ServerLauncher(Path.of(bin, "kv-server"), member -> Map.of());
     }
 
+    ServerLauncher withListener(StartListener other) {
+        return new ServerLauncher(script, environment, other);
+    }
+
     /**
      * Starts a server and appends its output to its log file. The server ignores SIGHUP, so it keeps running when
-     * the terminal is closed. The process id stays the same, because both the shell and the script replace themselves with the
+     * the terminal is closed. The process id stays the same, because the shells and the script replace themselves with the
      * next program.
      *
      * @param moreFlags additional flags
      */
     LocalProcess start(LocalMember member, List<LocalMember> all, Path clusterDir, String... moreFlags) {
-        var command = new ArrayList<String>();
+        var command = new ArrayList<>(List.of("sh", "-c", "read -r line && exec \"$0\" \"$@\" </dev/null"));
         command.add(script.toString());
         command.addAll(member.serverFlags(clusterDir, all));
         command.addAll(List.of(moreFlags));
@@ -53,10 +67,15 @@ record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> en
             command.add("--trace-file=" + member.traceFile(traces));
         }
         try {
-            Files.createDirectories(clusterDir);
-            var builder = inBackground(command, member.logFile(clusterDir));
+            var builder = inBackground(command, member.logFile(clusterDir)).redirectInput(ProcessBuilder.Redirect.PIPE);
             builder.environment().putAll(environment.apply(member));
-            return LocalProcess.of(builder.start().toHandle());
+            Process process = builder.start();
+            var started = LocalProcess.of(process.toHandle());
+            try (var permission = process.getOutputStream()) {
+                listener.childExists();
+                permission.write('\n');
+            }
+            return started;
         } catch (IOException e) {
             throw new StartRefusedException(
                     "cannot start " + member.name() + " with " + script + ": " + FileTrouble.reason(e), e);

@@ -56,8 +56,15 @@ final class StatusTable {
         return status.hasLeader() ? "follower" : "no leader";
     }
 
-    /** For programs. A server that does not answer has the term 0. */
-    static String json(LocalClusterState state, Map<LocalMember, LocalStatus> statuses) {
+    /**
+     * For programs. A server that does not answer has the term 0.
+     *
+     * @param faults those of links and clocks, one in each line
+     */
+    static String json(LocalClusterState state, Map<LocalMember, LocalStatus> statuses, String faults) {
+        String quoted = faults.lines()
+                .map(fault -> '"' + JsonString.escape(fault) + '"')
+                .collect(Collectors.joining(","));
         return state.members().stream()
                 .map(member -> {
                     LocalStatus status = statuses.get(member);
@@ -71,6 +78,6 @@ final class StatusTable {
                             status != null && status.isLeader(),
                             status == null ? 0 : status.term());
                 })
-                .collect(Collectors.joining(",", "{\"servers\":[", "]}"));
+                .collect(Collectors.joining(",", "{\"servers\":[", "],\"faults\":[" + quoted + "]}"));
     }
 }

@@ -53,7 +53,8 @@ final class Supervisor implements AutoCloseable {
     /** While a cluster starts, the terminal shows only its progress. */
     private volatile boolean isReady;
 
-    private volatile boolean waitsForEffects;
+    /** Null unless the commands come from a test. */
+    private volatile @Nullable Runnable beforeCommandOfTest;
 
     /**
      * Must be created before the servers start.
@@ -158,13 +159,21 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** From now on, each command returns only when it has taken effect. */
-    void waitForEffects() {
-        waitsForEffects = true;
+    /**
+     * From now on, each command returns only when it has taken effect.
+     *
+     * @param beforeCommand prints the events that must stand before those of the command
+     */
+    void serveTest(Runnable beforeCommand) {
+        beforeCommandOfTest = beforeCommand;
     }
 
     String execute(List<String> words) {
-        String result = waitsForEffects ? commands.executeAndWait(words) : commands.execute(words);
+        Runnable before = beforeCommandOfTest;
+        if (before != null) {
+            before.run();
+        }
+        String result = before == null ? commands.execute(words) : commands.executeAndWait(words);
         showPresent();
         return result;
     }

@@ -38,6 +38,7 @@ final class TemporaryCluster {
     private final Path directory;
     private final Process cleaner;
     private final Supervisor supervisor;
+    private final ClusterEvents watch;
 
     /**
      * Returns when all servers know the leader.
@@ -57,14 +58,15 @@ final class TemporaryCluster {
         Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp, "clean-up"));
         Thread.ofPlatform().name("process-ids").daemon().start(this::keepCleanerInformed);
         var out = new PrintStream(events, true, UTF_8);
-        var plain = new ProcessCluster(new ClusterFile(directory), ServerLauncher.fromSystemProperty(), out);
+        var launcher = ServerLauncher.fromSystemProperty().withListener(this::tellCleaner);
+        var plain = new ProcessCluster(new ClusterFile(directory), launcher, out);
         plain.prepare(members);
         supervisor = new Supervisor(plain, members, /* startsInSlowMotion= */ false, html, out);
-        supervisor.waitForEffects();
-        var watch = new ClusterEvents(plain, members, supervisor, out);
+        watch = new ClusterEvents(plain, members, supervisor, out);
+        supervisor.serveTest(watch::tellNewLines);
         supervisor.cluster().start(members);
         watch.begin();
-        Thread.ofPlatform().name("events").daemon().start(() -> follow(watch));
+        Thread.ofPlatform().name("events").daemon().start(this::follow);
         try {
             var leader = plain.await(
                     "the servers are not ready",
@@ -82,7 +84,7 @@ final class TemporaryCluster {
         supervisor.ready();
     }
 
-    private void follow(ClusterEvents watch) {
+    private void follow() {
         try {
             while (true) {
                 watch.step();
@@ -110,7 +112,8 @@ final class TemporaryCluster {
         }
     }
 
-    private void tellCleaner() throws IOException {
+    /** Synchronized, so that an older list never replaces a newer one. */
+    private synchronized void tellCleaner() throws IOException {
         cleaner.outputWriter()
                 .append(processes().stream()
                         .map(process -> " " + process.pid())
@@ -139,7 +142,7 @@ final class TemporaryCluster {
         tellCleaner();
         int status = test.waitFor();
         if (status != 0) {
-            System.err.println("The faults and events of the cluster:\n" + events.text());
+            System.err.println("The faults and events of the cluster:\n" + eventsSoFar());
         }
         return status;
     }
@@ -162,10 +165,16 @@ final class TemporaryCluster {
     private String answer(List<String> words) {
         ProcessCluster cluster = supervisor.cluster();
         return switch (words.getFirst()) {
-            case "events" -> events.text();
-            case "status" -> StatusTable.json(cluster.state(), cluster.statuses());
+            case "events" -> eventsSoFar();
+            case "status" ->
+                StatusTable.json(cluster.state(), cluster.statuses(), supervisor.execute(List.of("faults")));
             default -> supervisor.execute(words);
         };
+    }
+
+    private String eventsSoFar() {
+        watch.tellNewLines();
+        return events.text();
     }
 
     private static String json(String field, String text) {

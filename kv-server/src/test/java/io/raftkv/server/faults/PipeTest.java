@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftkv.raft.sim.LinkConditions;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class PipeTest {
@@ -33,5 +35,22 @@ class PipeTest {
         assertThat(delivered.toString(StandardCharsets.UTF_8)).isEqualTo("last words");
         assertThat(sink.isOpen()).isFalse();
         delivered.release();
+    }
+
+    @Test
+    void expeditedDataDoesNotHoldUpLaterData() {
+        source.pipeline().addLast(new Pipe(wire, source, sink));
+        wire.setConditions(LinkConditions.GOOD.withDelays(Duration.ofDays(1), Duration.ofDays(1)));
+        source.writeInbound(Unpooled.copiedBuffer("first", StandardCharsets.UTF_8));
+        assertThat(sink.outboundMessages()).isEmpty();
+
+        wire.setConditions(LinkConditions.GOOD);
+        wire.expedite();
+        source.runPendingTasks();
+        source.writeInbound(Unpooled.copiedBuffer("second", StandardCharsets.UTF_8));
+
+        assertThat(sink.outboundMessages())
+                .map(data -> ((ByteBuf) data).toString(StandardCharsets.UTF_8))
+                .containsExactly("first", "second");
     }
 }

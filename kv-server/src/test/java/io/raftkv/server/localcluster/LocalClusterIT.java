@@ -94,8 +94,9 @@ class LocalClusterIT {
 
     @Test
     void execGivesItsCommandAClusterOfItsOwnAndExplainsAFailure() throws Exception {
-        String output = cluster(
-                7, "--size=1", "exec", "sh", "-c", "echo at $ETCD_ENDPOINTS; bin/cluster status --json; exit 7");
+        String script = "echo at $ETCD_ENDPOINTS; bin/cluster status --json; exit 7";
+        // No debugger could listen on this port, so the flag must be left to the command.
+        String output = cluster(7, "--size=1", "exec", "sh", "-c", script, "--debug=99999");
 
         assertThat(output)
                 .containsSubsequence("at http://", "\"leader\":true", "The faults and events")
@@ -105,10 +106,16 @@ class LocalClusterIT {
     @Test
     void pipeAnswersEachLineAndEndsWithItsInput() throws Exception {
         var process = launch("--size=1", "pipe");
-        process.outputWriter(UTF_8).append("leader\nnonsense\nstatus\n").close();
+        process.outputWriter(UTF_8)
+                .append("leader\nnonsense\nrestart n1 n2\nstatus\n")
+                .close();
 
         assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-                .containsSubsequence("{\"result\":\"n1\"}\n{\"error\":", "\n{\"result\":", "servers");
+                .containsSubsequence(
+                        "{\"result\":\"n1\"}\n{\"error\":",
+                        "'n2' is one argument too many",
+                        "\n{\"result\":",
+                        "servers");
         assertThat(process.waitFor()).isZero();
     }
 
@@ -122,7 +129,17 @@ class LocalClusterIT {
                         "cut: from n1 to n2",
                         "slow: 200 ms for each message from and to n2",
                         "clock: n3 was set by -2000 ms");
+        assertThat(cluster(0, "status", "--json")).contains("\"faults\":[\"cut: from n1 to n2\",\"slow: ");
         heal();
+        assertThat(supervisor.send(List.of("faults"))).isEmpty();
+    }
+
+    @Test
+    void clockOfAPausedServerIsHealedWhenItResumes() {
+        for (String command : List.of("clock n3 -60s", "pause n3", "heal", "resume n3")) {
+            supervisor.send(List.of(command.split(" ", -1)));
+        }
+
         assertThat(supervisor.send(List.of("faults"))).isEmpty();
     }
 
