@@ -1,17 +1,24 @@
 package io.raftkv.junit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,10 +34,25 @@ final class ClusterProcess {
             exec "$CLUSTER_JAVA" $CLUSTER_JAVA_OPTS $RAFTKV_JAVA_OPTS -Djava.io.tmpdir="${0%/*}" -cp "${0%/*}/*" io.raftkv.server.KvServerMain "$@"
             """;
 
+    /** Deletes the directory when its input ends, in case that the cluster has not yet taken it over. */
+    private static final String CLEAN_UP = "trap '' INT TERM HUP; read -r line; rm -rf \"$0\"";
+
+    /** Longer than any command waits by itself. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
+
+    /** A read from a process cannot be interrupted. This thread also consumes the answers for which nobody waits any more. */
+    private final ExecutorService exchanges = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("raft-kv-cluster").daemon().factory());
+
+    private final Process cleaner;
     private final Process process;
 
     ClusterProcess(int size) throws IOException, URISyntaxException {
         Path directory = Files.createTempDirectory("raft-kv-cluster-");
+        // In a session of its own, it also survives the kill of a whole process group.
+        cleaner = new ProcessBuilder(
+                        "sh", "-c", "exec $(command -v setsid) sh -c \"$0\" \"$1\"", CLEAN_UP, directory.toString())
+                .start();
         unpack(directory);
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var options = new ArrayList<>(List.of(
@@ -74,14 +96,35 @@ final class ClusterProcess {
                 PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** Returns the result of a command, or throws {@link IllegalStateException} with its error. */
-    synchronized String ask(String... words) {
+    /**
+     * Returns the result of a command.
+     *
+     * @throws IllegalStateException with the command's error, or if the wait is interrupted or takes too long
+     */
+    String ask(String... words) {
         for (String word : words) {
             if (!word.matches("\\S+")) {
                 throw new IllegalArgumentException("'" + word + "' is not a name: it must be one word");
             }
         }
         String command = String.join(" ", words);
+        var answer = exchanges.submit(() -> exchange(command));
+        try {
+            return answer.get(ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(requireNonNull(e.getCause()).getMessage(), e.getCause());
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    command + ": the cluster (pid " + process.pid() + ") has not answered within "
+                            + ANSWER_TIMEOUT.toSeconds() + " s",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(command + ": interrupted while it waited for the cluster", e);
+        }
+    }
+
+    private String exchange(String command) {
         var printed = new StringBuilder();
         try {
             process.outputWriter(UTF_8).append(command).append('\n').flush();
@@ -120,5 +163,12 @@ final class ClusterProcess {
                 .isAlive()) {
             process.destroyForcibly(); // its shell then cleans up
         }
+        exchanges.shutdown();
+        try {
+            cleaner.getOutputStream().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        cleaner.onExit().join();
     }
 }

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * final LocalCluster cluster = new LocalCluster();
  * </pre>
  *
- * <p>In a static field, the tests of a class share the servers, with their data and faults. A test that fails gets the
+ * <p>In a static field, or with {@code @TestInstance(PER_CLASS)}, the tests of a class share the servers, with their data and faults. A test that fails gets the
  * {@link #events} as a suppressed exception.
  *
  * <p>The servers are named {@code n1}, {@code n2} and so on. Each method returns when it has taken effect, and throws
- * {@link IllegalStateException} if it is impossible, or has waited for a minute. Any thread may call them; they run one at a time.
+ * {@link IllegalStateException} if it is impossible, is interrupted, or has waited for the servers for a minute. Any thread may call them; they run one at a time.
  */
 public final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private final int size;
@@ -57,7 +57,7 @@ public final class LocalCluster implements BeforeAllCallback, BeforeEachCallback
         return ask("leader");
     }
 
-    /** Cuts a server off from the other servers, or a client from all. Nobody is told. What a client sends arrives after {@link #heal}. */
+    /** Cuts a server off from the other servers but not from clients, or a client from all. Nobody is told. What a client sends arrives after {@link #heal}. */
     public void isolate(String serverOrClient) {
         ask("isolate", serverOrClient);
     }

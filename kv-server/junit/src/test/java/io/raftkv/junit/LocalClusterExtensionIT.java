@@ -17,7 +17,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +79,7 @@ class LocalClusterExtensionIT {
                     .isInstanceOf(IOException.class);
 
             assertThat(List.of("grpc", "json")).allMatch(key -> client.get(key).count() == 1);
+            assertThat(CLUSTER.events()).containsSubsequence("A will lose", "A loses a response");
         }
     }
 
@@ -92,6 +96,42 @@ class LocalClusterExtensionIT {
     }
 
     @Test
+    void interruptedCallLeavesItsAnswerToNoOtherCall() {
+        var endpoints = CLUSTER.endpoints();
+        Thread.currentThread().interrupt();
+        // A call whose answer is there at once does not notice.
+        assertThatThrownBy(() -> IntStream.range(0, 100).forEach(attempt -> CLUSTER.leader()))
+                .hasMessageContaining("interrupted");
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(CLUSTER.endpoints()).isEqualTo(endpoints);
+    }
+
+    @Test
+    void clusterThatCannotStartLeavesNoFiles() throws Exception {
+        var before = ProcessHandle.current().children().toList();
+        var other = new ClusterProcess(0);
+        Path directory = await().atMost(Duration.ofMinutes(1))
+                .until(() -> directoryOfCleaner(before), Optional::isPresent)
+                .orElseThrow();
+
+        assertThatThrownBy(() -> other.ask("endpoints")).hasMessageContaining("the cluster has ended");
+        other.stop();
+
+        assertThat(directory).doesNotExist();
+    }
+
+    private static Optional<Path> directoryOfCleaner(List<ProcessHandle> otherChildren) {
+        return ProcessHandle.current()
+                .children()
+                .filter(child -> !otherChildren.contains(child))
+                .flatMap(child -> child.info().arguments().stream().flatMap(Arrays::stream))
+                .map(Path::of)
+                .filter(Files::isDirectory)
+                .findFirst();
+    }
+
+    @Test
     void nothingStaysBehindAfterAKill() throws Exception {
         var before = ProcessHandle.current().children().toList();
         var other = new ClusterProcess(1);
@@ -99,7 +139,7 @@ class LocalClusterExtensionIT {
         Path log = Path.of(other.ask("events").lines().findFirst().orElseThrow().replaceAll(".*, log ", ""));
         var supervisor = ProcessHandle.current()
                 .children()
-                .filter(child -> !before.contains(child))
+                .filter(child -> !before.contains(child) && child.children().count() > 0)
                 .findFirst()
                 .orElseThrow();
         var processes = supervisor.descendants().toList();
@@ -111,5 +151,6 @@ class LocalClusterExtensionIT {
                 .until(() -> Files.notExists(log.getParent())
                         && processes.stream()
                                 .allMatch(each -> each.info().command().isEmpty()));
+        other.stop();
     }
 }
