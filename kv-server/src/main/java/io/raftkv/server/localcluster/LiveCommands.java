@@ -109,15 +109,17 @@ final class LiveCommands {
                 case "lose-response" ->
                     throw new StartRefusedException(
                             "there is no such client; first give it endpoints, as in: endpoints A");
-                case "isolate" -> partition(List.of(word(words, 1)), true);
+                case "isolate" -> partition(List.of(serverAndNoClient(words).name()), true);
                 case "partition" -> partition(words.subList(1, words.size()), true);
                 case "partition-one-way" -> partition(words.subList(1, words.size()), false);
-                case "slow" -> slow(server(words), word(words, 2));
+                case "slow" -> slow(serverAndNoClient(words), word(words, 2));
                 case "clock" -> jump(server(words), word(words, 2));
                 case "slow-motion" -> setSlowMotion(word(words, 1));
                 case "heal" -> heal();
                 case "kill", "pause", "resume", "restart", "rebuild" -> control(words.getFirst(), word(words, 1));
-                default -> throw new StartRefusedException("this cluster does not know the command; see --help");
+                default ->
+                    throw new StartRefusedException(
+                            "this cluster does not know the command '" + words.getFirst() + "'; see cluster --help");
             };
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -199,6 +201,19 @@ final class LiveCommands {
         return cluster.member(word(words, 1));
     }
 
+    /** For a command that accepts clients, too. */
+    private LocalMember serverAndNoClient(List<String> words) {
+        try {
+            return server(words);
+        } catch (StartRefusedException unknown) {
+            var names = network.clientNames();
+            throw names.isEmpty()
+                    ? unknown
+                    : new StartRefusedException(
+                            unknown.getMessage() + "; the clients are " + String.join(", ", names), unknown);
+        }
+    }
+
     private static String word(List<String> words, int at) {
         if (at >= words.size()) {
             throw new StartRefusedException("the command needs more arguments; see --help");
@@ -225,7 +240,7 @@ final class LiveCommands {
     private List<List<LocalMember>> groups(List<String> groupsInWords) {
         var rest = new ArrayList<>(cluster.state().members());
         var groups = new ArrayList<List<LocalMember>>();
-        for (String names : groupsInWords) {
+        for (String names : joinAtCommas(groupsInWords)) {
             var group = Stream.of(names.split(",", -1))
                     .map(name -> cluster.member(name.strip()))
                     .toList();
@@ -243,6 +258,16 @@ final class LiveCommands {
             throw new StartRefusedException("a partition needs servers on both sides, as in: partition n1 n2,n3");
         }
         return groups;
+    }
+
+    /** A blank beside a comma, as in {@code n1 n2, n3}, begins no new group. */
+    private static List<String> joinAtCommas(List<String> words) {
+        return words.isEmpty()
+                ? words
+                : List.of(String.join(" ", words)
+                        .replaceAll("\\s*,\\s*", ",")
+                        .strip()
+                        .split("\\s+", -1));
     }
 
     private static String names(List<LocalMember> servers) {

@@ -56,6 +56,10 @@ final class LocalNetwork implements AutoCloseable {
         return Optional.ofNullable(clients.get(name));
     }
 
+    synchronized List<String> clientNames() {
+        return List.copyOf(clients.keySet());
+    }
+
     /** Whether messages pass in both directions. */
     boolean connects(LocalMember one, LocalMember other) {
         var pair = List.of(one.name(), other.name());

@@ -48,7 +48,8 @@ final class TemporaryCluster {
     TemporaryCluster(int size, String html) throws IOException {
         var members = LocalLayout.onFreePorts(size);
         String given = System.getProperty(DIRECTORY_PROPERTY);
-        directory = given == null ? Files.createTempDirectory("raft-kv-cluster-") : Path.of(given);
+        directory =
+                given == null ? Files.createTempDirectory(temporaryDirectory(), "raft-kv-cluster-") : Path.of(given);
         // In a session of its own, it also survives the kill of a whole process group.
         cleaner = new ProcessBuilder(
                         "sh", "-c", "exec $(command -v setsid) sh -c \"$0\" \"$1\"", CLEAN_UP, directory.toString())
@@ -82,6 +83,14 @@ final class TemporaryCluster {
         }
         watch.showLogs();
         supervisor.ready();
+    }
+
+    /** On Linux, Java ignores the variable that programs in other languages use. */
+    private static Path temporaryDirectory() {
+        String ofJava = System.getProperty("java.io.tmpdir");
+        String variable = System.getenv().getOrDefault("TMPDIR", "");
+        return Path.of(ofJava.equals("/tmp") && !variable.isEmpty() ? variable : ofJava)
+                .toAbsolutePath();
     }
 
     private void follow() {
@@ -150,7 +159,10 @@ final class TemporaryCluster {
     /** Answers each command with a line of JSON, until the input or the parent process ends. */
     void pipe(BufferedReader in, PrintStream out) throws IOException {
         ProcessHandle.current().parent().ifPresent(parent -> {
-            var unused = parent.onExit().thenRun(() -> System.exit(FAILED)); // a command may be waiting
+            // A command may be waiting. An exit never returns, so it must not take the common pool, which cleanUp
+            // needs.
+            var unused = parent.onExit()
+                    .thenRun(() -> Thread.ofPlatform().name("exit").start(() -> System.exit(FAILED)));
         });
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             var words = List.of(line.strip().split("\\s+"));

@@ -120,6 +120,41 @@ class LocalClusterIT {
     }
 
     @Test
+    void pipeEndsWithItsParentAndLeavesNoFiles(@TempDir Path temporary) throws Exception {
+        var builder = builder(List.of("sh", "-c", "(echo leader; exec sleep 3600) | bin/cluster --size=1 pipe"));
+        builder.environment().put("TMPDIR", temporary.toString());
+        // As on two cores, where one task that waits for another one blocks the pool.
+        builder.environment().put("RAFTKV_JAVA_OPTS", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=1");
+        var parent = builder.start();
+        assertThat(parent.inputReader().readLine()).contains("n1");
+        var processes = parent.descendants().toList();
+        try {
+            assertThat(temporary).isDirectoryContaining("glob:**/raft-kv-cluster-*");
+
+            parent.destroyForcibly();
+
+            patiently()
+                    .until(() -> processes.stream()
+                            .noneMatch(each -> each.info().command().orElse("").endsWith("/java")));
+            assertThat(temporary).isEmptyDirectory();
+        } finally {
+            processes.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void blankAfterACommaBeginsNoGroup() {
+        assertThat(supervisor.send(List.of("partition", "n1", "n2,", "n3"))).isEqualTo("n1 is cut off from n2, n3");
+    }
+
+    @Test
+    void mistypedClientIsNotTakenForAServerOnly() {
+        supervisor.send(List.of("endpoints", "A"));
+
+        assertThatThrownBy(() -> supervisor.send(List.of("isolate", "a"))).hasMessageEndingWith("; the clients are A");
+    }
+
+    @Test
     void statusListsTheFaultsInForceUntilTheyAreHealed() throws Exception {
         cluster(0, "partition", "--one-way", "n1", "n2");
         cluster(0, "clock", "n3", "-2s");
@@ -235,9 +270,13 @@ class LocalClusterIT {
     private static Process launch(String... arguments) throws Exception {
         var command = new ArrayList<>(List.of("bin/cluster", "--data-dir=" + directory));
         command.addAll(List.of(arguments));
+        return builder(command).start();
+    }
+
+    private static ProcessBuilder builder(List<String> command) {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("raftkv_accept_old_build", "yes"); // never run Maven inside Maven
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        return builder.start();
+        return builder;
     }
 }
