@@ -99,9 +99,9 @@ final class FencedLockWorkload implements NodeWorkload {
     @Override
     public Verdict tested(History history) {
         try {
-            return FencingChecker.hasRefusedStaleWrite(history)
+            return FencingChecker.hasWriteOfFormerHolder(history)
                     ? new Verdict.Valid("")
-                    : new Verdict.Unknown("no former holder of the lock was refused a write, so the fencing was not"
+                    : new Verdict.Unknown("no former holder of the lock has tried to write, so the fencing was not"
                             + " tested; shorten the lease to a few seconds, or add faults that last longer than it");
         } catch (UnsuitableEventException e) {
             return new Verdict.Unknown(String.valueOf(e.getMessage()));

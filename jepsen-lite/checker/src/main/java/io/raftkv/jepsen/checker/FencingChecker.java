@@ -83,16 +83,20 @@ public final class FencingChecker implements Checker {
     }
 
     /**
-     * Whether a write of a former holder has failed. Without one, {@link #check} cannot tell a fenced lock from any other.
+     * Whether a write of a former holder has failed or succeeded. Without one, {@link #check} cannot tell a fenced lock from any other.
      *
      * @throws UnsuitableEventException if an acquisition has no token
      */
-    public static boolean hasRefusedStaleWrite(History history) throws UnsuitableEventException {
+    public static boolean hasWriteOfFormerHolder(History history) throws UnsuitableEventException {
         var newest = newestAcquisitions(history);
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
-            if (arguments.function().equals("write")
-                    && isRefusedAsStale(arguments, newest.lowerEntry(operation.invokedAt()))) {
+            if (!arguments.function().equals("write")) {
+                continue;
+            }
+            var holder = newest.lowerEntry(operation.invokedAt());
+            if (isRefusedAsStale(arguments, holder)
+                    || (arguments.isAnswered() && violation(arguments, holder) instanceof Verdict.Invalid)) {
                 return true;
             }
         }

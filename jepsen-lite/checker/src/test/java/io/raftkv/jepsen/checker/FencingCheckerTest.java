@@ -38,6 +38,7 @@ class FencingCheckerTest {
         recorder.done(1, "acquire", null, 5L).done(2, "acquire", null, 8L).done(1, "write", 5L, null);
 
         assertViolation("two holders");
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isTrue();
     }
 
     @Test
@@ -65,13 +66,13 @@ class FencingCheckerTest {
     }
 
     @Test
-    void fencingIsTestedOnlyByAFailedWriteOfAFormerHolder() throws UnsuitableEventException {
+    void fencingIsTestedOnlyByAFormerHoldersWriteWithAKnownOutcome() throws UnsuitableEventException {
         recorder.done(1, "acquire", null, 5L).invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L);
         recorder.done(2, "acquire", null, 8L).invoke(3, "write", 5L).event(3, EventType.INFO, "write", 5L);
-        assertThat(FencingChecker.hasRefusedStaleWrite(recorder.history())).isFalse();
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isFalse();
 
         recorder.invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L);
-        assertThat(FencingChecker.hasRefusedStaleWrite(recorder.history())).isTrue();
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isTrue();
     }
 
     private Verdict check() throws UnsuitableEventException {
