@@ -28,10 +28,12 @@ import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.ServerTimers;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,9 +41,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -329,13 +333,38 @@ final class TestServers implements AutoCloseable {
 
     /** What a power cut would leave of an idle server: a complete log, and a store as of its last flush. */
     void copyWhileRunning(int member, Path target) throws IOException {
-        try (var files = Files.walk(data(member))) {
-            for (Path file : files.toList()) {
-                Path copy = target.resolve(data(member).relativize(file));
-                Files.createDirectories(copy.getParent());
-                Files.copy(file, copy);
+        // Even when idle, RocksDB merges its tables. A copy that overlaps with that shows no single moment.
+        while (!copyIfUnchanged(data(member), target)) {
+            DirectoryTree.delete(target);
+        }
+    }
+
+    private static boolean copyIfUnchanged(Path source, Path target) throws IOException {
+        Files.createDirectories(target);
+        try {
+            var before = filesWithSizesOfTables(source);
+            for (Path file : before.keySet()) {
+                Files.copy(file, target.resolve(source.relativize(file)));
+            }
+            return before.equals(filesWithSizesOfTables(source));
+        } catch (NoSuchFileException | UncheckedIOException e) {
+            if (!Files.isDirectory(source)
+                    || !(e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Each directory stands before its files. Files other than tables have the size 0, because logs may grow. */
+    private static Map<Path, Long> filesWithSizesOfTables(Path directory) throws IOException {
+        var sizes = new LinkedHashMap<Path, Long>();
+        try (var files = Files.walk(directory)) {
+            for (Path file : files.skip(1).toList()) {
+                sizes.put(file, file.toString().endsWith(".sst") ? Files.size(file) : 0);
             }
         }
+        return sizes;
     }
 
     KvClient client(int member, String keyspace) {
