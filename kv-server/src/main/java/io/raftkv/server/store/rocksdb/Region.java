@@ -180,12 +180,13 @@ final class Region {
 
     /** Merges the files that contain keys of this region. */
     void merge(CompactRangeOptions options) throws RocksDBException {
+        // The last level can have deleted data, too: RocksDB moves a file there unchanged if it overlaps no other,
+        // and a view may have kept such data during an earlier merge.
+        options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
         for (ColumnFamilyHandle family : database.families()) {
             if (bounds == null) {
                 database.db().compactRange(family, null, null, options);
             } else {
-                // A view of a neighbor may have kept deleted data in the last level during an earlier merge.
-                options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
                 database.db()
                         .compactRange(
                                 family, bounds.lower().data(), bounds.upper().data(), options);

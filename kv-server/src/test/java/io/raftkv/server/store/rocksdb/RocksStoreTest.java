@@ -125,6 +125,28 @@ class RocksStoreTest extends OrderedStoreContract {
     }
 
     @Test
+    void reclaimingDoesNotLeaveFilesThatOverlapNoOtherToALaterMerge() throws RocksDBException {
+        try (var store = RocksStore.open(temporary.resolve("moved"))) {
+            store.live().holdMerges();
+            try {
+                put(store, "a", "1");
+                store.flush();
+                try (var transaction = store.begin()) {
+                    transaction.delete(Space.META, bytes("a"));
+                    transaction.delete(Space.KEYS, bytes("b"));
+                    transaction.commit();
+                }
+
+                assertThat(store.reclaim()).isTrue();
+
+                assertThat(store.live().db().getLiveFilesMetaData()).isEmpty();
+            } finally {
+                store.live().resumeMerges();
+            }
+        }
+    }
+
+    @Test
     void directoryInUseIsRefusedByName() {
         Path directory = directories.values().iterator().next();
         assertThatThrownBy(() -> RocksStore.open(directory))
