@@ -7,9 +7,11 @@ import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Arguments;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Map.Entry;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +49,6 @@ public final class FencingChecker implements Checker {
         }
         var newest = newestAcquisitions(history);
         int writes = 0;
-        int refused = 0;
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
             switch (arguments.function()) {
@@ -58,7 +59,6 @@ public final class FencingChecker implements Checker {
                         HandoverChecker.SETTLE,
                         HandoverChecker.GIVE_UP -> {}
                 case "write" -> {
-                    refused += isRefusedAsStale(arguments, newest.lowerEntry(operation.invokedAt())) ? 1 : 0;
                     if (arguments.isAnswered()) {
                         writes++;
                         var violation = violation(arguments, newest.lowerEntry(operation.invokedAt()));
@@ -74,6 +74,7 @@ public final class FencingChecker implements Checker {
         if (!(handovers instanceof Verdict.Valid)) {
             return handovers;
         }
+        int refused = refusedWrites(history, newest);
         return writes == 0
                 ? new Verdict.Unknown(holders.size() + " clients acquired the lock, but none of them wrote")
                 : new Verdict.Valid(holders.size() + " holders wrote " + writes + " times, in the order of their"
@@ -83,7 +84,7 @@ public final class FencingChecker implements Checker {
     }
 
     /**
-     * Whether a write of a former holder has failed or succeeded. Without one, {@link #check} cannot tell a fenced lock from any other.
+     * Whether a write of a former holder was refused or has succeeded. Without one, {@link #check} cannot tell a fenced lock from any other.
      *
      * @throws UnsuitableEventException if an acquisition has no token
      */
@@ -91,16 +92,13 @@ public final class FencingChecker implements Checker {
         var newest = newestAcquisitions(history);
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
-            if (!arguments.function().equals("write")) {
-                continue;
-            }
-            var holder = newest.lowerEntry(operation.invokedAt());
-            if (isRefusedAsStale(arguments, holder)
-                    || (arguments.isAnswered() && violation(arguments, holder) instanceof Verdict.Invalid)) {
+            if (arguments.function().equals("write")
+                    && arguments.isAnswered()
+                    && violation(arguments, newest.lowerEntry(operation.invokedAt())) instanceof Verdict.Invalid) {
                 return true;
             }
         }
-        return false;
+        return refusedWrites(history, newest) > 0;
     }
 
     /** For each event at which an acquisition completed, the one with the highest token so far. */
@@ -150,14 +148,35 @@ public final class FencingChecker implements Checker {
         throw acquire.wrongAnswer("a token");
     }
 
-    private static boolean isRefusedAsStale(Arguments write, @Nullable Entry<Long, Operation> newest)
+    /**
+     * Counts the failed writes of former holders. A client that reaches no server fails, too. So an error other than {@link #STALE}
+     * counts only if the next request of that client succeeds.
+     */
+    private static int refusedWrites(History history, NavigableMap<Long, Operation> newest)
             throws UnsuitableEventException {
-        Event completion = write.operation().completion();
-        boolean isSuperseded = newest != null
-                && write.asked() instanceof Long token
-                && token(new Arguments(newest.getValue())) > token;
-        return completion != null
-                && completion.type() == EventType.FAIL
-                && (isSuperseded || STALE.equals(completion.error()));
+        int refused = 0;
+        Set<Integer> haveJustFailed = new HashSet<>();
+        for (Operation operation : history.operations()) {
+            var arguments = new Arguments(operation);
+            int client = operation.invocation().process();
+            if (haveJustFailed.remove(client) && arguments.isAnswered()) {
+                refused++;
+            }
+            Event completion = operation.completion();
+            if (!arguments.function().equals("write") || completion == null || completion.type() != EventType.FAIL) {
+                continue;
+            }
+            if (STALE.equals(completion.error())) {
+                refused++;
+            } else if (isSuperseded(arguments, newest.lowerEntry(operation.invokedAt()))) {
+                haveJustFailed.add(client);
+            }
+        }
+        return refused;
+    }
+
+    private static boolean isSuperseded(Arguments write, @Nullable Entry<Long, Operation> newest)
+            throws UnsuitableEventException {
+        return newest != null && write.asked() instanceof Long token && token(new Arguments(newest.getValue())) > token;
     }
 }

@@ -71,8 +71,18 @@ class FencingCheckerTest {
         recorder.done(2, "acquire", null, 8L).invoke(3, "write", 5L).event(3, EventType.INFO, "write", 5L);
         assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isFalse();
 
-        recorder.invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L);
+        recorder.invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L).done(1, "release", 5L, 5L);
         assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isTrue();
+    }
+
+    @Test
+    void failedWriteOfAClientThatReachesNoServerDoesNotTestTheFencing() throws UnsuitableEventException {
+        recorder.done(1, "acquire", null, 5L).done(2, "acquire", null, 8L);
+        recorder.invoke(1, "write", 5L).event(1, EventType.FAIL, "write", 5L).done(2, "write", 8L, null);
+        recorder.invoke(1, "release", 5L).event(1, EventType.FAIL, "release", 5L);
+        recorder.done(1, "read", null, null);
+
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isFalse();
     }
 
     private Verdict check() throws UnsuitableEventException {
