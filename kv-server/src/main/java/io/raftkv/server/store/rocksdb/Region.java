@@ -180,16 +180,30 @@ final class Region {
 
     /** Merges the files that contain keys of this region. */
     void merge(CompactRangeOptions options) throws RocksDBException {
-        // The last level can have deleted data, too: RocksDB moves a file there unchanged if it overlaps no other,
-        // and a view may have kept such data during an earlier merge.
-        options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
         for (ColumnFamilyHandle family : database.families()) {
             if (bounds == null) {
+                // Forcing all of the last level would rewrite the whole store, however little was deleted.
+                options.setBottommostLevelCompaction(BottommostLevelCompaction.kSkip);
                 database.db().compactRange(family, null, null, options);
+                rewriteLastFilesWithTombstones(family, options);
             } else {
+                // A view of a neighbor may have kept deleted data in the last level during an earlier merge.
+                options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
                 database.db()
                         .compactRange(
                                 family, bounds.lower().data(), bounds.upper().data(), options);
+            }
+        }
+    }
+
+    /** A merge moves a file that overlaps no other to the last level unchanged, with its tombstones. */
+    private void rewriteLastFilesWithTombstones(ColumnFamilyHandle family, CompactRangeOptions options)
+            throws RocksDBException {
+        options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+        var levels = database.db().getColumnFamilyMetaData(family).levels();
+        for (SstFileMetaData file : levels.getLast().files()) {
+            if (file.numDeletions() > 0) {
+                database.db().compactRange(family, file.smallestKey(), file.largestKey(), options);
             }
         }
     }

@@ -25,6 +25,7 @@ import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.OptionsUtil;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 
 /** The store on RocksDB. */
 class RocksStoreTest extends OrderedStoreContract {
@@ -143,6 +144,21 @@ class RocksStoreTest extends OrderedStoreContract {
             } finally {
                 store.live().resumeMerges();
             }
+        }
+    }
+
+    @Test
+    void reclaimingAgainRewritesNoFile() {
+        try (var store = RocksStore.open(temporary.resolve("twice"))) {
+            put(store, "a", "1");
+            assertThat(store.reclaim()).isTrue();
+            String file = store.live().db().getLiveFilesMetaData().getFirst().fileName();
+
+            assertThat(store.reclaim()).isTrue();
+
+            assertThat(store.live().db().getLiveFilesMetaData())
+                    .extracting(SstFileMetaData::fileName)
+                    .containsExactly(file);
         }
     }
 
