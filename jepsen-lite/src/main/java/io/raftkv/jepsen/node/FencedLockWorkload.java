@@ -101,7 +101,7 @@ final class FencedLockWorkload implements NodeWorkload {
         try {
             return FencingChecker.hasWriteOfFormerHolder(history)
                     ? new Verdict.Valid("")
-                    : new Verdict.Unknown("no former holder of the lock has tried to write, so the fencing was not"
+                    : new Verdict.Unknown("no write of a former holder was refused, so the fencing was not"
                             + " tested; shorten the lease to a few seconds, or add faults that last longer than it");
         } catch (UnsuitableEventException e) {
             return new Verdict.Unknown(String.valueOf(e.getMessage()));

@@ -190,7 +190,7 @@ class SystemVerdictIT {
 
         assertStatus(2, "--nemesis none --time 4s");
 
-        assertThat(output).contains("no former holder of the lock has tried to write");
+        assertThat(output).contains("no write of a former holder was refused");
     }
 
     private void describeWorkload(String workload, String bug) throws Exception {
