@@ -93,6 +93,8 @@ public final class Retries {
     private boolean mayPass(Throwable failure) {
         return switch (failure) {
             case RaftException.OutcomeUnknown unknown -> afterUnknown == AfterUnknown.REPEAT;
+            // A full disk may last, so a clear refusal is reported at once. An unknown outcome is worth the wait.
+            case RaftException.DiskFull full -> mayHaveEffect;
             case RaftException.Deposed deposed -> false;
             case RaftException.ChangeRefused refused -> PASSING.contains(refused.refusal());
             default ->

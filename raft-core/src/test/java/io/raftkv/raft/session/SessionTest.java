@@ -34,6 +34,7 @@ class SessionTest {
         REFUSED,
         ANSWER_LOST,
         ANSWER_AND_SESSIONS_LOST,
+        DISK_FULL,
         STOPPED
     }
 
@@ -155,11 +156,27 @@ class SessionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REFUSED", "STOPPED"})
+    @EnumSource(names = {"REFUSED", "DISK_FULL", "STOPPED"})
     void refusalAfterALostAnswerLeavesTheOutcomeUnknown(Fate last) {
         script(Fate.ANSWERED, Fate.ANSWER_LOST, last);
 
         assertThat(propose().exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
+    }
+
+    @Test
+    void commandWhoseAnswerWasLostIsRepeatedUntilTheDiskHasSpace() {
+        script(Fate.ANSWERED, Fate.ANSWER_LOST, Fate.DISK_FULL, Fate.DISK_FULL, Fate.ANSWERED);
+
+        assertThat(propose()).isCompletedWithValue(bytes(1));
+        assertThat(sum.value()).isEqualTo(1);
+    }
+
+    @Test
+    void commandThatHadNoEffectIsNotRepeatedOnAFullDisk() {
+        script(Fate.ANSWERED, Fate.REFUSED, Fate.DISK_FULL, Fate.ANSWERED);
+
+        assertThat(propose().exceptionNow()).isInstanceOf(RaftException.DiskFull.class);
+        assertThat(sum.value()).isZero();
     }
 
     @Test
@@ -211,6 +228,9 @@ class SessionTest {
 
     private CompletableFuture<ByteBuffer> attempt(ByteBuffer request) {
         Fate callFaults = possibleFaults.get();
+        if (callFaults == Fate.DISK_FULL) {
+            return CompletableFuture.failedFuture(new RaftException.DiskFull("full"));
+        }
         if (callFaults == Fate.REFUSED || callFaults == Fate.STOPPED) {
             return CompletableFuture.failedFuture(
                     callFaults == Fate.REFUSED
