@@ -124,12 +124,24 @@ final class UnaryCall<Q, A> {
                 if (failure == null) {
                     attempt(token);
                 } else {
-                    result.completeExceptionally(Login.causeOf(failure));
+                    result.completeExceptionally(afterFailedLogin(Login.causeOf(failure)));
                 }
             } catch (RuntimeException | Error fault) {
                 result.completeExceptionally(fault);
             }
         });
+    }
+
+    /** The exception of a login says that nothing has happened, which may be false after an earlier attempt. */
+    private Throwable afterFailedLogin(Throwable failure) {
+        if (mayBeDone && kind.isWrite() && failure instanceof KvException ofLogin) {
+            return new OutcomeUnknownException(
+                    "the write was sent and may have happened, and the login to repeat it failed: "
+                            + ofLogin.getMessage(),
+                    ofLogin.code(),
+                    ofLogin);
+        }
+        return failure;
     }
 
     /** @param token proves the identity of the client's user; empty for none */
@@ -221,7 +233,10 @@ final class UnaryCall<Q, A> {
         boolean othersUntried = (!departure.isPossible() || lacksSpace) && attempts < connections.size();
         long delay = othersUntried ? 0 : backoff.nextNanos();
         boolean timeLeft = delay < deadline - connections.now();
-        boolean mayBeRepeated = kind.mayBeRepeated(verdict, failure) || (lacksSpace && othersUntried);
+        // A full disk may last, so a clear refusal is reported at once. An unknown outcome is worth the wait.
+        boolean waitsForSpace = mayBeDone && kind == RequestKind.SESSION_WRITE;
+        boolean mayBeRepeated =
+                kind.mayBeRepeated(verdict, failure) || (lacksSpace && (othersUntried || waitsForSpace));
         if (mayBeRepeated && timeLeft && !connections.isClosed()) {
             mayBeDone |= verdict == Verdict.UNKNOWN;
             attemptAfter(delay);

@@ -174,6 +174,18 @@ class FailoverTest {
     }
 
     @Test
+    void putOfASessionWaitsForSpaceOnlyIfItMayHaveHappened() {
+        var only = server(ANSWERS).after(LACKS_SPACE, DOES_IT_AND_LOSES_LEADERSHIP, LACKS_SPACE);
+        var client = KvClient.withSession(configuration(only));
+        open.add(client);
+
+        assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(RequestRefusedException.class);
+        client.put("b", "2");
+
+        assertThat(sessionHeaders(only)).containsExactly("7/1/0", "7/2/1", "7/2/1", "7/2/1");
+    }
+
+    @Test
     void clusterWithoutSessionsReceivesOrdinaryWrites() {
         var only = server(REFUSES);
         var client = KvClient.withSession(configuration(only));

@@ -38,6 +38,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A server that treats each request as the test specifies, and records the requests. */
@@ -69,6 +72,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<Message> messages = new CopyOnWriteArrayList<>();
     private final List<Metadata> headers = new CopyOnWriteArrayList<>();
+    private final Queue<Behaviour> firstBehaviours = new ConcurrentLinkedQueue<>();
     private final Behaviour behaviour;
     private Server server;
 
@@ -102,6 +106,12 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
 
     public Endpoint endpoint() {
         return new Endpoint("127.0.0.1", port);
+    }
+
+    /** Treats the next requests in these ways, one each, and later ones as usual. */
+    FakeServer after(Behaviour... behaviours) {
+        firstBehaviours.addAll(List.of(behaviours));
+        return this;
     }
 
     /** From now on the server refuses connections. */
@@ -149,7 +159,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
     private <T> void serve(String name, Message request, T response, StreamObserver<T> answer) {
         messages.add(request);
         requests.add(name);
-        switch (behaviour) {
+        switch (Objects.requireNonNullElse(firstBehaviours.poll(), behaviour)) {
             case ANSWERS -> {
                 answer.onNext(response);
                 answer.onCompleted();

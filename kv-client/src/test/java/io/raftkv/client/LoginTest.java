@@ -19,6 +19,9 @@ import io.raftkv.client.proto.etcdserverpb.AuthenticateResponse;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.client.proto.raftkv.OpenSessionRequest;
+import io.raftkv.client.proto.raftkv.OpenSessionResponse;
+import io.raftkv.client.proto.raftkv.SessionGrpc;
 import io.raftkv.common.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,6 +42,11 @@ class LoginTest {
     /** The only valid token; empty if the cluster does not require users. */
     private volatile String valid = "1";
 
+    private volatile String validPassword = "right";
+
+    /** Whether the next put loses its response, and the password changes before the client knows. */
+    private volatile boolean losesResponseAndPassword;
+
     private Server server;
 
     @BeforeEach
@@ -46,6 +54,7 @@ class LoginTest {
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.pick()))
                 .addService(new Puts())
                 .addService(new Logins())
+                .addService(new Sessions())
                 .intercept(new TokenReader())
                 .build()
                 .start();
@@ -57,10 +66,14 @@ class LoginTest {
     }
 
     private KvClient client(String password) {
-        return new KvClient(KvClientConfig.of("127.0.0.1:" + server.getPort())
+        return new KvClient(configuration(password));
+    }
+
+    private KvClientConfig configuration(String password) {
+        return KvClientConfig.of("127.0.0.1:" + server.getPort())
                 .dialTimeout(Duration.ofMinutes(1))
                 .requestTimeout(Duration.ofMinutes(1))
-                .credentials("ann", password));
+                .credentials("ann", password);
     }
 
     @Test
@@ -122,14 +135,23 @@ class LoginTest {
         assertThat(calls).containsExactly("login", "login");
     }
 
+    @Test
+    void failedLoginAfterALostResponseLeavesTheOutcomeUnknown() {
+        losesResponseAndPassword = true;
+        try (var client = KvClient.withSession(configuration("right"))) {
+            assertThatThrownBy(() -> client.put("a", "1"))
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("invalid user ID or password");
+            assertThatThrownBy(() -> client.put("a", "2")).isInstanceOf(RequestRefusedException.class);
+        }
+
+        assertThat(calls).startsWith("login", "put 1", "put 1", "login", "login");
+    }
+
     /** Two calls carry an old token, and the refusal of the second arrives after the first has failed to log in. */
     @Test
     void lateRefusalOfAnOldTokenLeadsToANewLoginAlthoughTheLastOneHasFailed() {
-        var config = KvClientConfig.of("127.0.0.1:" + server.getPort())
-                .dialTimeout(Duration.ofMinutes(1))
-                .requestTimeout(Duration.ofMinutes(1))
-                .credentials("ann", "wrong");
-        try (var connections = Connections.to(config, ClientEnvironment.SYSTEM)) {
+        try (var connections = Connections.to(configuration("wrong"), ClientEnvironment.SYSTEM)) {
             var login = connections.login();
             assertThatThrownBy(login.token()::join).hasCauseInstanceOf(RequestRefusedException.class);
 
@@ -164,7 +186,12 @@ class LoginTest {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> answer) {
             calls.add("put " + SENT.get());
-            if (valid.isEmpty() || valid.equals(SENT.get())) {
+            if (losesResponseAndPassword) {
+                losesResponseAndPassword = false;
+                validPassword = "new";
+                valid = "2";
+                answer.onError(Status.UNAVAILABLE.asException());
+            } else if (valid.isEmpty() || valid.equals(SENT.get())) {
                 answer.onNext(PutResponse.getDefaultInstance());
                 answer.onCompleted();
             } else {
@@ -188,7 +215,7 @@ class LoginTest {
                 answer.onError(Status.FAILED_PRECONDITION
                         .withDescription("etcdserver: authentication is not enabled")
                         .asException());
-            } else if (request.getPassword().equals("right")) {
+            } else if (request.getPassword().equals(validPassword)) {
                 answer.onNext(AuthenticateResponse.newBuilder().setToken(valid).build());
                 answer.onCompleted();
             } else {
@@ -196,6 +223,14 @@ class LoginTest {
                         .withDescription("etcdserver: authentication failed, invalid user ID or password")
                         .asException());
             }
+        }
+    }
+
+    private static final class Sessions extends SessionGrpc.SessionImplBase {
+        @Override
+        public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> answer) {
+            answer.onNext(OpenSessionResponse.newBuilder().setId(7).build());
+            answer.onCompleted();
         }
     }
 
