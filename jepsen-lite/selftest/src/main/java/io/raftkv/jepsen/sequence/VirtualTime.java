@@ -55,8 +55,12 @@ public final class VirtualTime {
         new File("/proc/pause/" + rounds).mkdir();
     }
 
-    /** Lets a directory report the free space of a disk of this size. Writes beyond it still succeed. */
+    /**
+     * Lets a directory report the free space of a disk of this size. Writes beyond it still succeed. The size changes while all other
+     * threads wait, so that none loses the space that it has just checked.
+     */
     public static void setCapacity(Path directory, long bytes) throws IOException {
+        pauseOthers(0);
         try (var capacity = new RandomAccessFile(directory + ".capacity", "rw")) {
             capacity.setLength(bytes);
         }

@@ -107,7 +107,7 @@ final class Member implements RaftListener {
                 var unused = model.write(job, leader.server()::propose);
                 int before = model.size();
                 ByteBuffer request = model.command(job);
-                ByteBuffer answer = before % 2 == 0 ? leader.query(request) : leader.propose(request);
+                ByteBuffer answer = before % 2 == 0 ? leader.query(request) : proposeWhenThereIsSpace(leader, request);
                 check(() -> model.requireCurrent("an answer to " + job, answer.getInt(Integer.BYTES), before));
             }
         } catch (InterruptedException termIsOver) {
@@ -115,6 +115,18 @@ final class Member implements RaftListener {
             leader.propose(model.forbidden(job + ", after that term"));
         } finally {
             jobToken.set(0);
+        }
+    }
+
+    /** A job that failed on a full disk would hardly ever run, but {@link #requireInformed} expects it on each leader. */
+    private static ByteBuffer proposeWhenThereIsSpace(Leadership leader, ByteBuffer command)
+            throws InterruptedException {
+        while (true) {
+            try {
+                return leader.propose(command);
+            } catch (RaftException.DiskFull hadNoEffect) {
+                leader.sleep(JOB_INTERVAL);
+            }
         }
     }
 
