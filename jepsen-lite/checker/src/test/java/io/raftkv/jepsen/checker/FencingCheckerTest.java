@@ -85,6 +85,14 @@ class FencingCheckerTest {
         assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isFalse();
     }
 
+    @Test
+    void writeThatFailsForItsLostLockTestsTheFencingWithoutAFurtherRequest() throws UnsuitableEventException {
+        recorder.done(1, "acquire", null, 5L).done(2, "acquire", null, 8L);
+        recorder.failed(1, "write", 5L, FencingChecker.STALE);
+
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isTrue();
+    }
+
     private Verdict check() throws UnsuitableEventException {
         return new FencingChecker().check(recorder.history());
     }
