@@ -102,7 +102,8 @@ final class FencedLockWorkload implements NodeWorkload {
             return FencingChecker.hasWriteOfFormerHolder(history)
                     ? new Verdict.Valid("")
                     : new Verdict.Unknown("no write of a former holder was refused, so the fencing was not"
-                            + " tested; shorten the lease to a few seconds, or add faults that last longer than it");
+                            + " tested; shorten the lease to a few seconds, or add faults that last longer than it."
+                            + " A refusal always counts if its error is \"" + FencingChecker.STALE + "\"");
         } catch (UnsuitableEventException e) {
             return new Verdict.Unknown(String.valueOf(e.getMessage()));
         }

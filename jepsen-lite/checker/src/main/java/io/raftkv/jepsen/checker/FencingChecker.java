@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Map.Entry;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -150,12 +151,13 @@ public final class FencingChecker implements Checker {
 
     /**
      * Counts the failed writes of former holders. A client that reaches no server fails, too. So an error other than {@link #STALE}
-     * counts only if the next request of that client succeeds.
+     * counts only if that client's last read has not failed with the same error, and its next request succeeds.
      */
     private static int refusedWrites(History history, NavigableMap<Long, Operation> newest)
             throws UnsuitableEventException {
         int refused = 0;
         Set<Integer> haveJustFailed = new HashSet<>();
+        Map<Integer, Event> lastReads = new HashMap<>();
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
             int client = operation.invocation().process();
@@ -163,16 +165,24 @@ public final class FencingChecker implements Checker {
                 refused++;
             }
             Event completion = operation.completion();
+            if (arguments.function().equals("read") && completion != null) {
+                lastReads.put(client, completion);
+            }
             if (!arguments.function().equals("write") || completion == null || completion.type() != EventType.FAIL) {
                 continue;
             }
             if (STALE.equals(completion.error())) {
                 refused++;
-            } else if (isSuperseded(arguments, newest.lowerEntry(operation.invokedAt()))) {
+            } else if (isSuperseded(arguments, newest.lowerEntry(operation.invokedAt()))
+                    && !hasSameError(lastReads.get(client), completion)) {
                 haveJustFailed.add(client);
             }
         }
         return refused;
+    }
+
+    private static boolean hasSameError(@Nullable Event read, Event write) {
+        return read != null && read.type() != EventType.OK && Objects.equals(read.error(), write.error());
     }
 
     private static boolean isSuperseded(Arguments write, @Nullable Entry<Long, Operation> newest)

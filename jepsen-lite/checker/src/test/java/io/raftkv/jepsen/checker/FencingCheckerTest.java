@@ -93,6 +93,16 @@ class FencingCheckerTest {
         assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isTrue();
     }
 
+    @Test
+    void writeThatFailsLikeTheReadBeforeItDoesNotTestTheFencing() throws UnsuitableEventException {
+        recorder.done(1, "acquire", null, 5L).done(2, "acquire", null, 8L);
+        recorder.failed(1, "read", 0L, "down").failed(1, "write", 5L, "down").done(1, "release", 5L, 5L);
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isFalse();
+
+        recorder.failed(1, "write", 5L, "old token").done(1, "release", 5L, 5L);
+        assertThat(FencingChecker.hasWriteOfFormerHolder(recorder.history())).isTrue();
+    }
+
     private Verdict check() throws UnsuitableEventException {
         return new FencingChecker().check(recorder.history());
     }
