@@ -233,10 +233,9 @@ final class UnaryCall<Q, A> {
         boolean othersUntried = (!departure.isPossible() || lacksSpace) && attempts < connections.size();
         long delay = othersUntried ? 0 : backoff.nextNanos();
         boolean timeLeft = delay < deadline - connections.now();
-        // A full disk may last, so a clear refusal is reported at once. An unknown outcome is worth the wait.
-        boolean waitsForSpace = mayBeDone && kind == RequestKind.SESSION_WRITE;
-        boolean mayBeRepeated =
-                kind.mayBeRepeated(verdict, failure) || (lacksSpace && (othersUntried || waitsForSpace));
+        // Full disks end the request, unless only a retry can tell whether an earlier attempt took effect.
+        boolean isInDoubt = mayBeDone && kind == RequestKind.SESSION_WRITE;
+        boolean mayBeRepeated = kind.mayBeRepeated(verdict, failure) || (lacksSpace && (othersUntried || isInDoubt));
         if (mayBeRepeated && timeLeft && !connections.isClosed()) {
             mayBeDone |= verdict == Verdict.UNKNOWN;
             attemptAfter(delay);

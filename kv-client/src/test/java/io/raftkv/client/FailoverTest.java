@@ -186,6 +186,18 @@ class FailoverTest {
     }
 
     @Test
+    void putOfASessionThatMayHaveHappenedStaysUnknownIfTheDiskStaysFull() {
+        withTimeoutFrom(Duration.ofMillis(500), timeout -> {
+            var only = server(LACKS_SPACE).after(DOES_IT_AND_LOSES_LEADERSHIP);
+            var client = KvClient.withSession(configuration(only).requestTimeout(timeout));
+            open.add(client);
+
+            assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(only.requests()).hasSizeGreaterThan(2);
+        });
+    }
+
+    @Test
     void clusterWithoutSessionsReceivesOrdinaryWrites() {
         var only = server(REFUSES);
         var client = KvClient.withSession(configuration(only));

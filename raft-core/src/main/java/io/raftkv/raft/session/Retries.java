@@ -93,7 +93,7 @@ public final class Retries {
     private boolean mayPass(Throwable failure) {
         return switch (failure) {
             case RaftException.OutcomeUnknown unknown -> afterUnknown == AfterUnknown.REPEAT;
-            // A full disk may last, so a clear refusal is reported at once. An unknown outcome is worth the wait.
+            // A full disk is reported at once, unless only a retry can tell whether an earlier attempt took effect.
             case RaftException.DiskFull full -> mayHaveEffect;
             case RaftException.Deposed deposed -> false;
             case RaftException.ChangeRefused refused -> PASSING.contains(refused.refusal());

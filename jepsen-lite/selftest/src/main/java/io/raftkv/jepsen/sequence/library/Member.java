@@ -118,7 +118,7 @@ final class Member implements RaftListener {
         }
     }
 
-    /** A job that failed on a full disk would hardly ever run, but {@link #requireInformed} expects it on each leader. */
+    /** {@link #requireInformed} expects a running job on each leader, so a full disk must not end the job. */
     private static ByteBuffer proposeWhenThereIsSpace(Leadership leader, ByteBuffer command)
             throws InterruptedException {
         while (true) {
