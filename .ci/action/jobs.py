@@ -32,6 +32,11 @@ mount --bind /dev/null /usr/sbin/nft
 printf '#!/bin/sh\\ncase $* in install*nftables*) umount /usr/sbin/nft ;; esac\\n' >"$0/apt-get" && chmod +x "$0/apt-get"
 mount --bind "$0/apt-get" /usr/bin/apt-get
 """
+# The machine's own device has the mode 666 if udev runs, and often 600 otherwise.
+TUN_DEVICE = """
+mount -t tmpfs -o mode=755 net /dev/net
+mknod -m {mode} /dev/net/tun c 10 200
+"""
 AS_NOBODY = "setpriv --reuid=nobody --regid=nogroup --clear-groups"
 
 SYSTEM = """
@@ -111,14 +116,21 @@ class Machines(Job):
         (self.project / "the faults").write_text(schedule)
         return {"system": "system.yaml", "arguments": "--schedule=the faults\n\n--time=4s\n--clients=2\n"}
 
-    def test_user_namespaces_suffice_for_everything_but_power_loss(self) -> None:
+    def require_user_namespaces(self) -> None:
         if subprocess.run([*AS_NOBODY.split(), "unshare", "--map-root-user", "--net", "true"], check=False).returncode:
             self.skipTest("this machine forbids user namespaces")
-        self.assertIn("slow-link 1 of 1", self.gitlab(0, **self.under(SLOW_LINKS)))
+
+    def test_user_namespaces_suffice_for_everything_but_power_loss(self) -> None:
+        self.require_user_namespaces()
+        self.assertIn("slow-link 1 of 1", self.gitlab(0, TUN_DEVICE.format(mode=666), **self.under(SLOW_LINKS)))
         self.assertIn("durability was not tested", self.github(2, **self.under(POWER_LOSS)))
 
+    def test_a_tun_device_that_only_root_may_open_fails_slow_links_with_advice(self) -> None:
+        self.require_user_namespaces()
+        self.assertIn("chmod 666 /dev/net/tun", self.gitlab(2, TUN_DEVICE.format(mode=600), **self.under(SLOW_LINKS)))
+
     def test_sudo_installs_what_is_missing_and_replaces_user_namespaces(self) -> None:
-        machine = ALLOW_SUDO + FORBID_USER_NAMESPACES + HIDE_NFT_UNTIL_INSTALLED
+        machine = ALLOW_SUDO + FORBID_USER_NAMESPACES + HIDE_NFT_UNTIL_INSTALLED + TUN_DEVICE.format(mode=600)
         self.assertIn("power-loss-all 1 of 1, slow-link 1 of 1", self.github(0, machine, **self.under(SLOW_LINKS + POWER_LOSS)))
 
     def test_a_missing_fsync_fails_the_job(self) -> None:

@@ -146,6 +146,11 @@ public final class Namespaces {
         return Permission.FOUND.problem;
     }
 
+    /** Whether {@link #asAdministrator} runs through sudo, and so can open files of the machine that this user cannot. */
+    static boolean usesSudo() {
+        return Permission.FOUND.privilege == Privilege.SUDO;
+    }
+
     /**
      * Creates the namespaces, until the end of the directory.
      *

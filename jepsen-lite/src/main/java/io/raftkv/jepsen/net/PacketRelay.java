@@ -90,8 +90,12 @@ public final class PacketRelay {
 
     /** Why packets cannot be relayed on this machine, and what to do; empty if they can. */
     public static String whyUnavailable() {
-        if (!Files.exists(Path.of("/dev/net/tun"))) {
+        Path device = Path.of("/dev/net/tun");
+        if (!Files.exists(device)) {
             return "bad links in namespaces need /dev/net/tun: load the module tun, or start the container with --privileged";
+        }
+        if (!Files.isWritable(device) && !Namespaces.usesSudo()) {
+            return "bad links in namespaces need permission to open /dev/net/tun: have root run 'chmod 666 /dev/net/tun'";
         }
         return Shell.knows("perl") ? "" : "bad links in namespaces need perl: install it";
     }
