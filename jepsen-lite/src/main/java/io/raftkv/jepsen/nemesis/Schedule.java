@@ -5,6 +5,7 @@ import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -122,6 +123,29 @@ public record Schedule(List<Step> steps) {
         return new Schedule(steps.stream()
                 .map(step -> new Step(step.at(), step.nemesis(), step.phase(), step.fault()))
                 .toList());
+    }
+
+    /** The same steps, unless all pauses are for servers that are down then. In that case, each is for the next server instead. */
+    public Schedule withEffectivePauses(int nodes) {
+        var down = new HashSet<Target>();
+        var moved = new ArrayList<Step>();
+        for (Step step : steps) {
+            Fault fault = step.fault();
+            switch (step.fault()) {
+                case Fault.Kill(var target) -> down.add(target);
+                case Fault.PowerLoss(var target) -> down.add(target);
+                case Fault.Restart(var target) ->
+                    down.removeIf(one -> target == Target.Group.ALL || target.equals(one));
+                case Fault.Pause(Target.Server server)
+                when down.contains(server) -> fault = new Fault.Pause(new Target.Server(server.id() % nodes + 1));
+                case Fault.Pause effective -> {
+                    return this;
+                }
+                default -> {}
+            }
+            moved.add(new Step(step.at(), step.moment(), step.nemesis(), step.phase(), fault));
+        }
+        return new Schedule(moved);
     }
 
     /** The same steps, each later by this time. */

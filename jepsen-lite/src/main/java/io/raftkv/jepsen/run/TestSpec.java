@@ -208,7 +208,9 @@ public record TestSpec(
                                     ? one.schedule(random, aim.targets(one, nodes), time)
                                     : faultsOf(program, one, random));
         }
-        return program == null ? schedule : schedule.stretchedBy(1).withoutMoments();
+        return program == null
+                ? schedule
+                : schedule.stretchedBy(1).withoutMoments().withEffectivePauses(nodes);
     }
 
     /** Tests of programs are often short, so the last fault may last until the end. */

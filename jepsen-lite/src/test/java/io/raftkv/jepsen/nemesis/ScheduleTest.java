@@ -35,4 +35,17 @@ class ScheduleTest {
 
         assertThat(links).isNotEmpty().noneMatch(link -> link.from() == link.to());
     }
+
+    @Test
+    void pausesMoveToAnotherServerOnlyIfNoneCouldTakeEffect() {
+        String inVain = """
+                1000ms kill start kill S3
+                2000ms pause start pause S3
+                3000ms kill end restart all
+                4000ms pause end resume all""";
+        String withAnother = inVain + "\n5000ms pause start pause S3";
+
+        assertThat(Schedule.parse(inVain).withEffectivePauses(3)).hasToString(inVain.replace("pause S3", "pause S1"));
+        assertThat(Schedule.parse(withAnother).withEffectivePauses(3)).hasToString(withAnother);
+    }
 }
