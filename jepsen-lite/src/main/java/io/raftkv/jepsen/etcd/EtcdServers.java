@@ -292,7 +292,10 @@ public final class EtcdServers implements ServerProcesses, AutoCloseable {
         place.createDirectory();
         incarnations.merge(place.id(), 1, Integer::sum);
         var launch = network.at(place, Launch.of(command, clocks.environment(place)));
-        table.start(place.id(), () -> TestedProcess.start(launch, place.log()));
+        // Only our own server ends by itself when the tester's process group is killed.
+        boolean endsWithTester = options.program() instanceof Program.RaftKv;
+        table.start(
+                place.id(), () -> TestedProcess.start(endsWithTester ? launch.inOwnSession() : launch, place.log()));
         clocks.started(place);
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.os;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * How a process is started.
@@ -15,6 +16,18 @@ public record Launch(List<String> command, Map<String, String> environment, Path
     /** In the tester's directory. */
     public static Launch of(List<String> command, Map<String, String> environment) {
         return new Launch(command, environment, Path.of("").toAbsolutePath(), false);
+    }
+
+    /**
+     * The same process in a session of its own, if the system has {@code setsid}. No signal to the tester's process group reaches it
+     * there. Linux also divides the processors among sessions first, so on a busy machine it need not share the tester's part.
+     */
+    public Launch inOwnSession() {
+        if (isWrapped || !Shell.knows("setsid")) {
+            return this;
+        }
+        var words = Stream.concat(Stream.of("setsid"), command.stream()).toList();
+        return new Launch(words, environment, directory, false);
     }
 
     /** A builder without the variables that would configure a server behind the tester's back. */

@@ -148,7 +148,9 @@ public record TestedProcess(Process process, boolean isWrapped) {
      */
     public TestedProcess resumeIfTesterDies() {
         return start(
-                Launch.of(List.of("sh", "-c", "read -r line; kill -s CONT " + ids()), Map.of()), builder -> builder);
+                Launch.of(List.of("sh", "-c", "read -r line; kill -s CONT " + ids()), Map.of())
+                        .inOwnSession(),
+                builder -> builder);
     }
 
     private String ids() {

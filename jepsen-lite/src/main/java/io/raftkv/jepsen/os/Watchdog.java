@@ -2,7 +2,6 @@ package io.raftkv.jepsen.os;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +25,9 @@ public final class Watchdog {
 
     /** Watches until the end of the directory. */
     public Watchdog(TempDirectory temp) {
-        // In a session of its own, it also survives a signal to the tester's process group.
-        var command = new ArrayList<>(Shell.knows("setsid") ? List.of("setsid", "--wait") : List.<String>of());
-        command.addAll(List.of("sh", "-c", SCRIPT, temp.path().toString()));
         var shell = TestedProcess.start(
-                Launch.of(command, Map.of()),
+                Launch.of(List.of("sh", "-c", SCRIPT, temp.path().toString()), Map.of())
+                        .inOwnSession(),
                 builder -> builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD));
         this.input = new PrintStream(shell.process().getOutputStream(), true, StandardCharsets.UTF_8);
         temp.atEnd(this::dismiss);

@@ -2,11 +2,14 @@ package io.raftkv.jepsen.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
@@ -28,5 +31,16 @@ class TestedProcessTest {
             tied.kill();
             resumer.kill();
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void processInItsOwnSessionIsStillTheTestersChild() throws IOException {
+        var launch = Launch.of(List.of("cut", "-d", " ", "-f", "6", "/proc/self/stat"), Map.of());
+
+        Process process =
+                TestedProcess.start(launch.inOwnSession(), builder -> builder).process();
+
+        assertThat(process.inputReader().readLine()).isEqualTo(Long.toString(process.pid()));
     }
 }

@@ -62,6 +62,8 @@ final class ClusterProcess {
                 Stream.ofNullable(System.getProperty(PATIENCE)).map(seconds -> "-D" + PATIENCE + "=" + seconds));
         var builder = installation.cluster(directory, properties.toList());
         builder.command().addAll(List.of("--size=" + size, "pipe"));
+        // It forwards all traffic, so it must not starve on a busy machine either. It ends when its input does.
+        builder.command().addAll(0, List.of("sh", "-c", "exec $(command -v setsid) \"$0\" \"$@\""));
         try {
             process = builder.start();
         } catch (IOException e) {

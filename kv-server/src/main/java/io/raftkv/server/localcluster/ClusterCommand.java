@@ -239,6 +239,7 @@ public final class ClusterCommand implements Callable<Integer> {
             description =
                     "Runs a temporary cluster until standard input ends. Answers each line there, a subcommand or 'events', in JSON.")
     int pipe() {
+        TemporaryCluster.endWithParent();
         try {
             temporary()
                     .pipe(

@@ -10,15 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts servers as processes that keep running after this one has ended.
  *
  * @param script the path of {@code kv-server}
  * @param environment the variables that a server gets in addition to those of this process
- * @param listener learns of each process before the server runs in it
+ * @param listener learns of each process before the server runs in it. It must see to the server's end, which then runs in a session
+ *     of its own: Linux divides the processors among sessions first, so on a busy machine the servers need not share one part
  */
-record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> environment, StartListener listener) {
+record ServerLauncher(
+        Path script,
+        Function<LocalMember, Map<String, String>> environment,
+        @Nullable StartListener listener) {
 
     /** Is called when a new child process exists. If it fails, or this process ends meanwhile, the child ends without effect. */
     interface StartListener {
@@ -26,7 +31,7 @@ record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> en
     }
 
     ServerLauncher(Path script, Function<LocalMember, Map<String, String>> environment) {
-        this(script, environment, () -> {});
+        this(script, environment, null);
     }
 
     /** The system property with the directory of {@code kv-server}. The script {@code cluster} sets it. */
@@ -58,7 +63,9 @@ record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> en
      * @param moreFlags additional flags
      */
     LocalProcess start(LocalMember member, List<LocalMember> all, Path clusterDir, String... moreFlags) {
-        var command = new ArrayList<>(List.of("sh", "-c", "read -r line && exec \"$0\" \"$@\" </dev/null"));
+        String session = listener == null ? "" : "$(command -v setsid)";
+        var command =
+                new ArrayList<>(List.of("sh", "-c", "read -r line && exec " + session + " \"$0\" \"$@\" </dev/null"));
         command.add(script.toString());
         command.addAll(member.serverFlags(clusterDir, all));
         command.addAll(List.of(moreFlags));
@@ -72,7 +79,9 @@ record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> en
             Process process = builder.start();
             var started = LocalProcess.of(process.toHandle());
             try (var permission = process.getOutputStream()) {
-                listener.childExists();
+                if (listener != null) {
+                    listener.childExists();
+                }
                 permission.write('\n');
             }
             return started;

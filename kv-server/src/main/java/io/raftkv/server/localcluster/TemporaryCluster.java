@@ -165,14 +165,18 @@ final class TemporaryCluster {
         return status;
     }
 
-    /** Answers each command with a line of JSON, until the input or the parent process ends. */
-    void pipe(BufferedReader in, PrintStream out) throws IOException {
+    /** Ends this process with its parent, whose signals may not reach it. */
+    static void endWithParent() {
         ProcessHandle.current().parent().ifPresent(parent -> {
             // A command may be waiting. An exit never returns, so it must not take the common pool, which cleanUp
             // needs.
             var unused = parent.onExit()
                     .thenRun(() -> Thread.ofPlatform().name("exit").start(() -> System.exit(FAILED)));
         });
+    }
+
+    /** Answers each command with a line of JSON, until the input ends. */
+    void pipe(BufferedReader in, PrintStream out) throws IOException {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             var words = List.of(line.strip().split("\\s+"));
             try {

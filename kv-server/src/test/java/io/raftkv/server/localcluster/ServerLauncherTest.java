@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,20 @@ class ServerLauncherTest {
 
         children.forEach(child -> child.onExit().join());
         assertThat(member.logFile(directory)).isEmptyFile();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void serverThatSomebodyCleansUpLeadsItsOwnSession() throws IOException {
+        Path script = Files.writeString(directory.resolve("server"), "#!/bin/sh\ncut -d ' ' -f 6 /proc/$$/stat\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        var server = new ServerLauncher(script, any -> Map.of())
+                .withListener(() -> {})
+                .start(member, members, directory);
+
+        assertThat(server.awaitEnd(LONG)).isTrue();
+        assertThat(member.logFile(directory)).hasContent(Long.toString(server.pid()));
     }
 
     private List<ProcessHandle> children() {
