@@ -56,6 +56,50 @@ func (g gen) load(batches int) {
 	}
 }
 
+// empty deletes thousands of keys in a row, creates a few of them again, and reads across them at the revisions in between.
+func (g gen) empty() {
+	f, first, count := pick(g, 0, 1, 3), g.Intn(perFamily/2), pick(g, 300, 3000, perFamily/2)
+	from, to := keyOf(f, first), keyOf(f, first+count)
+	if bytes.Compare(from, to) > 0 {
+		from, to = to, from
+	}
+	revisions := []int64{0, revision.Load()}
+	for round := range 5 {
+		if round%3 == 0 {
+			remove(&pb.DeleteRangeRequest{Key: from, RangeEnd: to})
+		} else {
+			again := &pb.TxnRequest{}
+			for _, n := range g.Perm(count)[:pick(g, 1, 5, 100)] {
+				again.Success = append(again.Success, putOp(&pb.PutRequest{Key: keyOf(f, first+n), Value: g.value()}))
+			}
+			txn("created again", again)
+		}
+		revisions = append(revisions, revision.Load())
+		for range 6 { // a scan leaves what it has learned to the next one
+			r := &pb.RangeRequest{Key: pick(g, from, keyOf(f, 0)), RangeEnd: pick(g, to, keyOf(f, perFamily-1)), Revision: pick(g, revisions...)}
+			r.Limit, r.KeysOnly, r.CountOnly = pick[int64](g, 0, 1, 50), g.one(2), g.one(4)
+			if g.one(4) {
+				r.SortOrder = pb.RangeRequest_DESCEND
+			}
+			read("around deletions", r)
+		}
+	}
+}
+
+// rewrite gives some neighbors dozens of versions.
+func (g gen) rewrite() {
+	f, first := g.Intn(families), g.Intn(perFamily-40)
+	for range 10 + g.Intn(30) {
+		t := &pb.TxnRequest{}
+		for n := range 40 {
+			if !g.one(5) {
+				t.Success = append(t.Success, putOp(&pb.PutRequest{Key: keyOf(f, first+n), Value: g.value()}))
+			}
+		}
+		txn("rewrite", t)
+	}
+}
+
 func grant(id int64) {
 	same("grant", id, func(s *servers.Server) (*pb.LeaseGrantResponse, error) {
 		return s.LeaseGrant(ctx, &pb.LeaseGrantRequest{ID: id, TTL: 100000})
@@ -165,6 +209,10 @@ func countMeanwhile(g gen) {
 
 func (g gen) step() {
 	switch n := g.Intn(1000); {
+	case n < 8:
+		g.empty()
+	case n < 14:
+		g.rewrite()
 	case n < 380:
 		read("range", g.read())
 	case n < 400:

@@ -18,7 +18,6 @@ import (
 const (
 	aim        = 2.0 // times etcd's processor time
 	userRanges = 200
-	worstShown = 20
 )
 
 var (
@@ -142,7 +141,7 @@ func report(cells []*cell) (above int) {
 		if c.ratio() > aim {
 			above++
 		}
-		if i < worstShown {
+		if i < *worst {
 			fmt.Printf("| %s | %s | %s | %s | %t | %.0f | %.0f | %.1f |\n", histories[c.history].name, requests[c.request].name,
 				revisions[c.revision], callers[c.caller], c.compacted, c.micros[0], c.micros[1], c.ratio())
 		}

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -137,6 +138,18 @@ var requests = []request{
 			}
 			for part := range caller.Watch(open, b.beside(), v3.WithRev(from)) {
 				if servers.Check(part.Err()); len(part.Events) > 0 && part.Events[len(part.Events)-1].Kv.ModRevision == put {
+					return
+				}
+			}
+		}
+	}},
+	{"previous values", true, func(b *built, caller *v3.Client, revision int64) func() {
+		return func() {
+			open, cancel := context.WithCancel(ctx)
+			defer cancel()
+			from := min(cmp.Or(revision, b.newest)+1, b.newest)
+			for part := range caller.Watch(open, b.prefix, v3.WithPrefix(), v3.WithRev(from), v3.WithPrevKV()) {
+				if servers.Check(part.Err()); len(part.Events) > 0 && part.Events[len(part.Events)-1].Kv.ModRevision == b.newest {
 					return
 				}
 			}

@@ -16,6 +16,7 @@ import (
 var (
 	seed     = flag.Int64("seed", 1, "picks the cells of the grid")
 	cells    = flag.Int("cells", 400, "how many cells to measure")
+	worst    = flag.Int("worst", 20, "how many of the worst cells to list")
 	ofCliffs = flag.Bool("cliffs", false, "look for costs that grow with the history, instead of measuring the grid")
 	size     = flag.Int("n", 0, "the size of a history (default 60000, and 200000 with -cliffs)")
 	only     = flag.String("only", "", "a pattern for the names of the grid's histories, or of shapes")

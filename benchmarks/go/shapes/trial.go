@@ -7,20 +7,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	v3 "go.etcd.io/etcd/client/v3"
+	"golang.org/x/sys/unix"
 	"raftkv/benchmarks/servers"
 )
-
-func micros(stat string) float64 {
-	f := strings.Fields(stat[strings.LastIndex(stat, ")")+1:])
-	return 1e4 * float64(must(strconv.Atoi(f[11]))+must(strconv.Atoi(f[12])))
-}
 
 // trial is one shape on one new server.
 type trial struct {
@@ -32,15 +27,31 @@ type trial struct {
 
 // cpu is the server's processor time in µs, without that of the JVM's compilers.
 func (t *trial) cpu() float64 {
-	dir := fmt.Sprint("/proc/", t.s.Process.Process.Pid)
-	all := micros(string(must(os.ReadFile(dir + "/stat"))))
-	for _, task := range must(filepath.Glob(dir + "/task/*/stat")) {
-		if stat, _ := os.ReadFile(task); strings.Contains(string(stat), "CompilerThre") {
-			all -= micros(string(stat))
+	pid := t.s.Process.Process.Pid
+	var all unix.Timespec
+	// The clock is that of clock_getcpuclockid(3). /proc has the time of a process only in hundredths of a second.
+	servers.Check(unix.ClockGettime(int32(^pid<<3|2), &all))
+	for _, task := range must(filepath.Glob(fmt.Sprint("/proc/", pid, "/task/*"))) {
+		if name, _ := os.ReadFile(task + "/comm"); strings.Contains(string(name), "CompilerThre") {
+			var nanos int64
+			if stat, err := os.ReadFile(task + "/schedstat"); err == nil {
+				must(fmt.Sscan(string(stat), &nanos))
+				compilers.Store(task, nanos)
+			}
 		}
 	}
-	return all
+	nanos := all.Nano()
+	compilers.Range(func(task, ofTask any) bool {
+		if strings.HasPrefix(task.(string), fmt.Sprint("/proc/", pid, "/")) {
+			nanos -= ofTask.(int64)
+		}
+		return true
+	})
+	return float64(nanos) / 1e3
 }
+
+// compilers has the nanoseconds of each compiler thread by its directory in /proc, because the JVM ends those that are idle.
+var compilers sync.Map
 
 // settle waits for the work in the background.
 func (t *trial) settle() {
@@ -54,12 +65,12 @@ func (t *trial) settle() {
 
 func (t *trial) each(row string, op func()) { t.report(row, t.cost(op)) }
 
-// cost repeats an operation for 0.2 s of processor time, after half as much for warming up. It returns the µs of one.
+// cost repeats an operation for 0.2 s of processor time or for a second, after half as much for warming up. It returns the µs of one.
 func (t *trial) cost(op func()) float64 {
 	var perOp float64
 	for _, budget := range []float64{1e5, 2e5} {
-		before, done := t.cpu(), 0
-		for t.cpu()-before < budget {
+		before, done, end := t.cpu(), 0, time.Now().Add(time.Duration(5*budget)*time.Microsecond)
+		for done == 0 || t.cpu()-before < budget && time.Now().Before(end) {
 			for range 1 + done/3 {
 				op()
 				done++
