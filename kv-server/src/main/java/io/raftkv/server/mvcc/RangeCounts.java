@@ -5,10 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The number of keys in each of some thousand consecutive ranges, so that a count reads only the keys at its two ends.
  *
- * <p>The applier adjusts a range whenever it creates or deletes a key. The latest of these changes are kept, and are taken
+ * <p>The applier adjusts a range whenever it creates or deletes a key. The latest {@link KeyChanges} are taken
  * back for a count at an earlier revision. For a still earlier one, only the ranges that have not changed since are known.
  * Nothing is stored: after a start, {@link #step} counts all keys in the background.
  *
@@ -32,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class RangeCounts {
     /** Beyond about so many ranges, they become longer instead. */
     private static final int RANGES = 16_384;
-
-    /** The memory of a change in addition to its key. */
-    private static final int CHANGE_BYTES = 56;
 
     /** A range has a key for every so many bytes of the next one's start, which limits the memory if keys are long. */
     private static final int START_BYTES_PER_KEY = 8;
@@ -80,13 +75,6 @@ public final class RangeCounts {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Change(byte[] key, long revision, int difference) {
-        boolean isInside(byte[] start, byte @Nullable [] end) {
-            return Arrays.compareUnsigned(key, start) >= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
-        }
-    }
-
     /**
      * What is known of an interval.
      *
@@ -104,11 +92,7 @@ public final class RangeCounts {
 
     private final Set<Range> toScan = new LinkedHashSet<>();
 
-    /** All changes after the revision {@link #changesAfter}, oldest first. */
-    private final Deque<Change> changes = new ArrayDeque<>();
-
-    private long changesAfter;
-    private long changeBytes;
+    private KeyChanges changes;
 
     /** The sum of the counted ranges. */
     private long total;
@@ -122,6 +106,7 @@ public final class RangeCounts {
         this.maxChangeBytes = maxChangeBytes;
         // About 1,000 revisions by default, and few enough for a simulation with small limits to join gaps.
         this.gaps = new KeyGaps(maxChangeBytes, /* minAgeToJoin= */ 16L * minKeysPerRange);
+        this.changes = new KeyChanges(maxChangeBytes, fewKeys(), revision);
         clear(revision);
     }
 
@@ -134,9 +119,7 @@ public final class RangeCounts {
         toScan.clear();
         gaps.clear();
         pastGaps.clear();
-        changes.clear();
-        changesAfter = revision;
-        changeBytes = 0;
+        changes = new KeyChanges(maxChangeBytes, fewKeys(), revision);
         total = 0;
         longestKey = 0;
         splitLaterIfLong(all);
@@ -153,13 +136,7 @@ public final class RangeCounts {
         range.count += difference;
         range.changedAt = revision;
         total += range.isCounted ? difference : 0;
-        changes.add(new Change(key, revision, difference));
-        changeBytes += CHANGE_BYTES + key.length;
-        while (changeBytes > maxChangeBytes) {
-            Change oldest = changes.remove();
-            changeBytes -= CHANGE_BYTES + oldest.key().length;
-            changesAfter = oldest.revision();
-        }
+        changes.add(key, revision, difference);
         if (difference > 0) {
             gaps.split(key);
             noteLength(key.length);
@@ -204,21 +181,9 @@ public final class RangeCounts {
 
     /** Returns false, and does nothing, if the later changes are unknown, or checking them would take longer than the scan did. */
     private boolean addLastingGap(byte[] from, byte[] to, long deletedKeys, long revision) {
-        if (revision < changesAfter) {
-            return false; // a key may have been created there since
-        }
-        var created = new ArrayList<byte[]>();
-        long checked = 0;
-        for (Change change : changes.reversed()) {
-            if (change.revision() <= revision) {
-                break;
-            }
-            if (++checked > deletedKeys * CHANGES_PER_KEY) {
-                return false;
-            }
-            if (change.difference() > 0 && change.isInside(from, to)) {
-                created.add(change.key());
-            }
+        var created = changes.created(from, to, revision, deletedKeys * CHANGES_PER_KEY);
+        if (created == null) {
+            return false;
         }
         gaps.add(from, to, revision);
         created.forEach(gaps::split);
@@ -296,7 +261,7 @@ public final class RangeCounts {
 
     /** Whether only the ends of an interval are unknown at this revision. */
     synchronized boolean knowsAll(long revision) {
-        return revision >= changesAfter && total() != Long.MAX_VALUE;
+        return changes.knowsKeysAfter(revision) && total() != Long.MAX_VALUE;
     }
 
     /** What is known of an interval at a committed revision, or at the one that the calling applier is writing. */
@@ -307,7 +272,7 @@ public final class RangeCounts {
         if (interval.key().isEmpty() || first == null || last == null || Arrays.compareUnsigned(first, last) >= 0) {
             return new Known(0, List.of(interval));
         }
-        boolean hasChanges = revision >= changesAfter;
+        boolean hasChanges = changes.knowsKeysAfter(revision);
         long count = hasChanges ? -differenceAfter(revision, first, last) : 0;
         var unknown = new ArrayList<Interval>();
         ByteString unknownFrom = interval.key();
@@ -333,16 +298,20 @@ public final class RangeCounts {
         return new Known(count, unknown);
     }
 
-    /** How the number of keys from {@code start} to {@code end}, which is null for no end, has changed after a revision. */
+    /** As many keys as a few ranges have in a small store. Reading them is no slower than checking all changes. */
+    int fewKeys() {
+        return 8 * minKeysPerRange;
+    }
+
+    /** See {@link KeyChanges#difference}. */
+    synchronized KeyChanges.@Nullable Difference difference(Interval interval, long revision, long later) {
+        ByteString end = interval.endKey();
+        return changes.difference(
+                interval.key().toByteArray(), end.equals(Interval.NO_END) ? null : end.toByteArray(), revision, later);
+    }
+
     private long differenceAfter(long revision, byte[] start, byte @Nullable [] end) {
-        long difference = 0;
-        for (Change change : changes.reversed()) {
-            if (change.revision() <= revision) {
-                break;
-            }
-            difference += change.isInside(start, end) ? change.difference() : 0;
-        }
-        return difference;
+        return changes.differenceAfter(revision, start, end);
     }
 
     /** Whether {@link #step} has something to do. */
@@ -402,7 +371,7 @@ public final class RangeCounts {
     /** Ends a range before a key, or leaves it whole if that is null. Up to there, it had so many keys at the revision. */
     private synchronized boolean split(Range range, byte @Nullable [] key, long countThen, long revision) {
         // The range has changed since the revision, and not all those changes are known any more.
-        boolean isOutdated = revision < changesAfter && revision < range.changedAt;
+        boolean isOutdated = !changes.knowsKeysAfter(revision) && revision < range.changedAt;
         if (isOutdated || !toScan.remove(range)) {
             return false;
         }

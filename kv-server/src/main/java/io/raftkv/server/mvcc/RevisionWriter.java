@@ -120,7 +120,7 @@ public final class RevisionWriter implements TxnRunner.Source {
     /** Reads a range. Does not use the key counts cached for earlier pages, because this revision is still changing. */
     @Override
     public RangeResponse.Builder range(RangeRequest request, ResponseSize growing) throws KvException {
-        var counter = new KeyCounter(keys, caches.counts(), new PageCounts());
+        var counter = new KeyCounter(keys, revision(), caches.counts(), new PageCounts());
         return new RangeReader(transaction, keys, revision(), compactedRevision, counter).range(request, growing);
     }
 

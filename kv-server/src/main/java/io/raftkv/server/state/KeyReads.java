@@ -201,7 +201,7 @@ public final class KeyReads {
                 var keys = view.cursor(Space.KEYS)) {
             // Unless a commit has begun meanwhile, the view has the state that is in memory.
             var now = before != null && before.equals(mvcc.settled()) ? before : StoreState.of(view);
-            var counter = new KeyCounter(keys, counts, pageCounts);
+            var counter = new KeyCounter(keys, now.revision(), counts, pageCounts);
             var reader = new RangeReader(view, keys, now.revision(), now.compactedRevision(), counter);
             T response = reading.run(mvcc.access(view, now, caller), reader, answer);
             answer.requireComplete();

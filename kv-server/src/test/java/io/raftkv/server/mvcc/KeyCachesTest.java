@@ -159,4 +159,27 @@ class KeyCachesTest {
             batch.commit(store.state().appliedIndex() + 1);
         }
     }
+
+    @Test
+    void countBeforeAMassDeletionDoesNotReadTheDeletedKeys() throws KvException {
+        var counting = new CountingStore();
+        store = new MvccStore(counting.store, StoreLimits.DEFAULTS.withCaches(0, 1 << 20));
+        putAll(IntStream.range(0, 8_000).mapToObj(KeyCachesTest::key));
+        var before =
+                Requests.range("1", "z").setRevision(store.state().revision()).setLimit(1);
+        TestStore.finish(store.compaction());
+        try (var batch = store.newBatch()) {
+            batch.deleteRange(Requests.delete("1", "8").build());
+            batch.commit(store.state().appliedIndex() + 1);
+        }
+        TestStore.finish(store.compaction());
+        counting.takeMoves();
+
+        assertThat(store.range(before.build()).getCount()).isEqualTo(8_000);
+        assertThat(counting.takeMoves()).isLessThan(1_500);
+        assertThat(store.range(before.setKey(ByteString.copyFromUtf8(key(300))).build())
+                        .getCount())
+                .isEqualTo(7_700);
+        assertThat(counting.takeMoves()).as("from within the deleted keys").isLessThan(3_000);
+    }
 }
