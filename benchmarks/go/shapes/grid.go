@@ -37,10 +37,10 @@ func (c *cell) ratio() float64 { return c.micros[1] / c.micros[0] }
 // sample returns as many cells as wanted, if the grid has them.
 func sample(seed int64, wanted int) (cells []*cell) {
 	for h := range histories {
-		if !pattern.MatchString(histories[h].name) {
-			continue
-		}
 		for r := range requests {
+			if !pattern.MatchString(histories[h].name + ": " + requests[r].name) {
+				continue
+			}
 			for at := range revisions {
 				for caller := range callers {
 					if at == 0 || requests[r].hasRevision {
@@ -58,7 +58,7 @@ func sample(seed int64, wanted int) (cells []*cell) {
 func grid(seed int64, wanted, n int) int {
 	cells := sample(seed, wanted)
 	if len(cells) == 0 {
-		servers.Exit(2, "no history matches -only", *only)
+		servers.Exit(2, "no cell matches -only", *only)
 	}
 	servers.OnBoth(func(i int, s *servers.Server) {
 		s.Start()

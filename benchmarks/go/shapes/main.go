@@ -19,7 +19,7 @@ var (
 	worst    = flag.Int("worst", 20, "how many of the worst cells to list")
 	ofCliffs = flag.Bool("cliffs", false, "look for costs that grow with the history, instead of measuring the grid")
 	size     = flag.Int("n", 0, "the size of a history (default 60000, and 200000 with -cliffs)")
-	only     = flag.String("only", "", "a pattern for the names of the grid's histories, or of shapes")
+	only     = flag.String("only", "", "a pattern for the grid's cells, such as 'long keys: list', or for the names of shapes")
 	port     = flag.Int("port", 18410, "the first of four ports")
 
 	pattern *regexp.Regexp

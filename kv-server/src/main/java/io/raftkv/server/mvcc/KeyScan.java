@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyScan {
     private static final int STEPS_BEFORE_SEEK = 6;
-    private static final int JUMPS_AT_ONCE = 16;
+    private static final int JUMPS_AT_ONCE = 32;
 
     private final Cursor cursor;
     private final Interval interval;
@@ -25,8 +25,11 @@ public final class KeyScan {
     private boolean started;
     private boolean hasEnded;
 
-    /** For how many more keys the scan seeks immediately. */
-    private int jumpsAtOnce;
+    /** For how many more keys the scan seeks at once over the versions that are older than the visible one. */
+    private int jumpsOverOlder;
+
+    /** The same for newer versions. At an old revision, most are newer, and at a recent one, most are older. */
+    private int jumpsOverNewer;
 
     /** How many deleted keys and gaps the current call of {@link #next} has passed. */
     private long deletedKeys;
@@ -103,10 +106,10 @@ public final class KeyScan {
 
     /** Moves the cursor past the current version. */
     private boolean leave() {
-        if (jumpsAtOnce == 0 || current == null) {
+        if (jumpsOverOlder == 0 || current == null) {
             return cursor.next();
         }
-        jumpsAtOnce--;
+        jumpsOverOlder--;
         return cursor.seek(VersionKey.afterAllVersions(current), end);
     }
 
@@ -139,10 +142,10 @@ public final class KeyScan {
         if (gapEnd != null) {
             return cursor.seek(VersionKey.prefix(gapEnd), end);
         }
-        if (jumpsAtOnce == 0 && steps < STEPS_BEFORE_SEEK) {
+        if (jumpsOverNewer == 0 && steps < STEPS_BEFORE_SEEK) {
             return cursor.next();
         }
-        jumpsAtOnce = jumpsAtOnce == 0 ? JUMPS_AT_ONCE : jumpsAtOnce - 1;
+        jumpsOverNewer = jumpsOverNewer == 0 ? JUMPS_AT_ONCE : jumpsOverNewer - 1;
         return cursor.seek(VersionKey.newestUpTo(version, revision), end);
     }
 
@@ -157,7 +160,7 @@ public final class KeyScan {
                 if (++steps < STEPS_BEFORE_SEEK) {
                     found = cursor.next();
                 } else {
-                    jumpsAtOnce = JUMPS_AT_ONCE;
+                    jumpsOverOlder = JUMPS_AT_ONCE;
                     found = cursor.seek(VersionKey.afterAllVersions(current), end);
                 }
             } else if (VersionKey.main(candidate) > revision) {

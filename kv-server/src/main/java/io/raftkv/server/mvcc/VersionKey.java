@@ -83,6 +83,9 @@ public final class VersionKey {
     /** The user key of a version. */
     static ByteString userKey(byte[] versionKey) {
         int end = prefixLength(versionKey) - TERMINATOR_BYTES;
+        if (!hasZero(versionKey, end)) {
+            return UnsafeByteOperations.unsafeWrap(versionKey, 0, end);
+        }
         var raw = new byte[end];
         int length = 0;
         for (int i = 0; i < end; i++) {
@@ -92,6 +95,21 @@ public final class VersionKey {
             }
         }
         return UnsafeByteOperations.unsafeWrap(raw, 0, length);
+    }
+
+    /** Tests eight bytes at a time: subtracting 1 sets the highest bit of a byte that did not have it only if the byte was 0. */
+    private static boolean hasZero(byte[] bytes, int end) {
+        int at = 0;
+        for (; at + Long.BYTES <= end; at += Long.BYTES) {
+            long word = BigEndian.getLong(bytes, at);
+            if (((word - 0x0101010101010101L) & ~word & 0x8080808080808080L) != 0) {
+                return true;
+            }
+        }
+        while (at < end && bytes[at] != 0) {
+            at++;
+        }
+        return at < end;
     }
 
     /** The revision that wrote a version. */
