@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a store {@linkplain MvccStore#separateValues separate its values} when it has become large, but not during a rolling
+ * Lets a store {@linkplain MvccStore#separateValues separate its values} when it or its values have become large, but not during a rolling
  * upgrade: a member of an earlier release could not install its snapshots. For use by one thread.
  */
 public final class FormatUpgrade {
@@ -32,7 +32,7 @@ public final class FormatUpgrade {
             asking = machines.hasReached(ClusterVersion.SEPARATE_VALUES).thenAccept(all -> {
                 if (all) {
                     LOG.info(
-                            "the store has become large, and migrates to separate values (format 10) keyspace={}",
+                            "the store or its values have become large, and it migrates to separate values (format 10) keyspace={}",
                             keyspace);
                     store.separateValues();
                 }

@@ -2,9 +2,22 @@ package io.raftkv.server.mvcc;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.server.store.OrderedStore;
+import java.util.concurrent.atomic.LongAdder;
 
-/** What a store knows of its keys in memory. The applier updates all of it as it writes, before it commits. Thread-safe. */
-public record KeyCaches(RecentVersions recent, RangeCounts counts, KeyFilter filter, LeaseBounds leases) {
+/**
+ * What a store knows of its keys in memory. The applier updates all of it as it writes, before it commits. Thread-safe.
+ *
+ * @param largeValueBytes the sum of the values of at least 16 KiB that were put since the start
+ */
+public record KeyCaches(
+        RecentVersions recent, RangeCounts counts, KeyFilter filter, LeaseBounds leases, LongAdder largeValueBytes) {
+    private static final int LARGE_VALUE_BYTES = 16 << 10;
+
+    void putValue(int bytes) {
+        if (bytes >= LARGE_VALUE_BYTES) {
+            largeValueBytes.add(bytes);
+        }
+    }
 
     void created(ByteString key, long revision) {
         counts.change(key, revision, 1);

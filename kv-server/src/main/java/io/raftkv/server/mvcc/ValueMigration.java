@@ -104,10 +104,19 @@ public final class ValueMigration {
         }
     }
 
+    /** Whether a small store could migrate without waiting for space, even if it grows to this size meanwhile. Thread-safe. */
+    public boolean wouldFit(long sizeBytes) {
+        return fits(sizeBytes, 2 * minPartBytes);
+    }
+
     /** A merge writes its files before it deletes the old ones, so the disk needs twice as much as the quota. */
-    private boolean hasSpace(long size, long needed) {
+    private boolean fits(long size, long needed) {
         long quota = quotaBytes.getAsLong();
-        boolean fits = (quota == 0 || size + needed < quota) && store.hasSpaceFor(2 * needed);
+        return (quota == 0 || size + needed < quota) && store.hasSpaceFor(2 * needed);
+    }
+
+    private boolean hasSpace(long size, long needed) {
+        boolean fits = fits(size, needed);
         if (!fits && neededBytes == 0) {
             LOG.warn(
                     "the migration to separate values waits for space, and the store stays slower meanwhile; raise its quota"

@@ -171,9 +171,15 @@ public final class MvccStore {
         }
     }
 
-    /** Whether the store has become large, and {@link #separateValues} is still to be called. */
+    /**
+     * Whether {@link #separateValues} is due: the store has become large, or it has large values, which every scan of their keys would
+     * have to read. A store that is still small begins only if it has the space.
+     */
     public boolean shouldSeparateValues() {
-        return !separatesValues() && store.sizeInBytes() >= limits.largeStoreBytes();
+        return !separatesValues()
+                && (store.sizeInBytes() >= limits.largeStoreBytes()
+                        || (caches.largeValueBytes().sum() >= limits.largeStoreBytes() / 16
+                                && migration.wouldFit(limits.largeStoreBytes())));
     }
 
     /**

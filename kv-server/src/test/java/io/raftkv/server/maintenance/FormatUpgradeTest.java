@@ -30,4 +30,19 @@ class FormatUpgradeTest {
 
         assertThat(test.store.state().separatesValues()).isEqualTo(changes);
     }
+
+    @ParameterizedTest
+    @CsvSource({"16384, 0, true", "16383, 0, false", "16384, 1000000, false"})
+    void smallStoreSeparatesOnlyLargeValuesAndOnlyIfItHasTheSpace(int valueBytes, long quota, boolean isDue)
+            throws KvException {
+        var test = new TestStore();
+        test.store = new MvccStore(test.memory, new StoreLimits(10, 0, 0, 2 << 20, 0));
+        test.store.migration().stayBelow(() -> quota);
+
+        for (int key = 0; key < 10; key++) {
+            test.put("k" + key, "v".repeat(valueBytes));
+        }
+
+        assertThat(test.store.shouldSeparateValues()).isEqualTo(isDue);
+    }
 }
