@@ -5,6 +5,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.client.ctl.Commit;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Moment;
@@ -292,13 +293,26 @@ public final class EtcdTarget implements Target {
         History history = history();
         ServerTraces.writeFaults(temp.path(), timer.zero(), history);
         // The other workloads have rare requests, which only a whole campaign can require.
+        Verdict served =
+                workload.data().isPresent() ? Examination.both(tested, NodeWorkloads.everyKindServed(history)) : tested;
         findings.add(new Finding(
                 "test",
-                workload.data().isPresent()
-                        ? Examination.both(tested, NodeWorkloads.everyKindServed(history))
-                        : tested));
+                served instanceof Verdict.Valid && workload.data().isPresent() && !servedUnderFaults(history)
+                        ? Finding.warning(
+                                "some type of request succeeded only after the faults, so the run has tested little; raise --time, or use a less busy machine; "
+                                        + served.explanation())
+                        : served));
         progress.accept("checking " + history.operations().size() + " operations");
         findings.add(Examination.checked(workload, history));
+    }
+
+    private boolean servedUnderFaults(History history) {
+        var events = history.events().stream()
+                .takeWhile(event ->
+                        event.process() != Event.NEMESIS || !event.function().equals("heal"))
+                .toList();
+        return schedule.steps().isEmpty()
+                || NodeWorkloads.everyKindServed(new History(events)) instanceof Verdict.Valid;
     }
 
     @Override

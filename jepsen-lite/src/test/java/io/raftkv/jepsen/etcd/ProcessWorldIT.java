@@ -57,6 +57,21 @@ class ProcessWorldIT {
     }
 
     @Test
+    void requestsThatSucceedOnlyAfterTheFaultsAreWorthAWarning() {
+        var spec =
+                TestSpec.of("register", "kill", 1).time(Duration.ofSeconds(3)).clients(1, 3);
+
+        var result = ProcessWorld.run(
+                spec, Schedule.parse("0ms kill start kill all"), ProcessOptions.USUAL, System.out::println);
+
+        assertThat(result.findings())
+                .filteredOn(finding -> finding.check().equals("test"))
+                .singleElement()
+                .matches(finding ->
+                        finding.isWarning() && finding.verdict().explanation().contains("only after the faults"));
+    }
+
+    @Test
     void elementsSurviveChangesOfMembers() {
         var replacement = MembershipChange.of(
                 new MembershipChange.Step.Join(4, SimulatedCluster.addressOf(4)), new MembershipChange.Step.Remove(1));
