@@ -55,7 +55,8 @@ func findCliffs() {
 	}{
 		{"queue after n jobs", queue}, {"hot key, n versions", hotKey}, {"prefix of n keys", thinned}, {"n/100 ended leases", leases},
 		{"one lease, n keys", oneLease}, {"lock, n/400 waiters", waiters}, {"n/100 values of 100 kB", values(100000)},
-		{"n/1000 values of 1 MB", values(1000000)}, {"watch from n events back", catchUp}, {"quota of 16 MB", quota},
+		{"n/1000 values of 1 MB", values(1000000)}, {"watch from n events back", catchUp},
+		{"n/20 watches of prefixes", watches}, {"quota of 16 MB", quota},
 	} {
 		if !pattern.MatchString(shape.name) {
 			continue

@@ -148,6 +148,20 @@ func catchUp(t *trial) {
 	t.once("one quiet key, per event passed", t.n, watch("/pods/last"))
 }
 
+func watches(t *trial) {
+	for i := range t.n / 20 {
+		t.Watch(ctx, key("/idle/", i), v3.WithPrefix())
+	}
+	t.settle()
+	t.each("watch, put and cancel beside them", func() {
+		open, cancel := context.WithCancel(ctx)
+		defer cancel()
+		events := t.Watch(open, "/busy/", v3.WithPrefix())
+		must(t.Put(ctx, "/busy/a", ""))
+		<-events
+	})
+}
+
 // quota replaces 4 MB of keys and compacts, in a quota of 16 MB.
 func quota(t *trial) {
 	t.s.Kill()
