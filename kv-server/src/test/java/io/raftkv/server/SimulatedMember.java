@@ -9,6 +9,7 @@ import io.raftkv.raft.sim.SimulatedDisk;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.server.kv.LargeRequests;
+import io.raftkv.server.kv.Proposals;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SpaceQuota;
 import io.raftkv.server.lease.EarlyRenewals;
@@ -47,11 +48,10 @@ public final class SimulatedMember {
                 node,
                 store,
                 new RequestChecker(128),
-                4_096,
                 Runnable::run,
                 new LargeRequests(Runnable::run, Long.MAX_VALUE),
-                quota,
-                Long.MAX_VALUE);
+                new Proposals(node, 4_096, quota, Long.MAX_VALUE),
+                CompletableFuture.completedFuture(null));
     }
 
     public Simulation simulation() {

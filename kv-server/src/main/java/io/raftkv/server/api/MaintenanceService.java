@@ -30,6 +30,7 @@ import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.maintenance.Alarms;
+import io.raftkv.server.maintenance.StoreHashes;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
@@ -53,6 +54,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final RaftNode<KvResult> node;
     private final MvccStore store;
     private final ReplicatedStore replicated;
+    private final StoreHashes hashes;
     private final Alarms alarms;
     private final SnapshotSender snapshots;
 
@@ -65,11 +67,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             RaftNode<KvResult> node,
             MvccStore store,
             ReplicatedStore replicated,
+            StoreHashes hashes,
             Alarms alarms,
             MeterRegistry registry) {
         this.node = node;
         this.store = store;
         this.replicated = replicated;
+        this.hashes = hashes;
         this.alarms = alarms;
         this.snapshots = new SnapshotSender(store, this::database, Version.API, SnapshotSender.MAX_PAUSE, registry);
     }
@@ -139,13 +143,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
-        Responses.send(replicated.hashOfEverything(), observer);
+        Responses.send(hashes.hashOfEverything(), observer);
     }
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
         Responses.send(
-                replicated.hash(request.getRevision()),
+                hashes.hash(request.getRevision()),
                 hash -> HashKVResponse.newBuilder()
                         .setHeader(request.getRevision() <= 0 ? store.header(hash.revision()) : store.header())
                         .setHash(hash.hash())
@@ -249,7 +253,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
         Responses.send(
-                replicated.reclaim(),
+                store.compaction().reclaim(),
                 reclaimed -> DefragmentResponse.newBuilder()
                         .setHeader(store.header())
                         .build(),

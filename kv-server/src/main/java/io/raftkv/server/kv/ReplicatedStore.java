@@ -5,36 +5,24 @@ import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
-import io.raftkv.client.proto.etcdserverpb.HashResponse;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
-import io.raftkv.common.ProposalWindow;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.backup.EtcdDatabase;
-import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.permissions.Access;
 import io.raftkv.server.permissions.Caller;
-import io.raftkv.server.proto.ClaimMember;
-import io.raftkv.server.proto.ClaimMemberAnswer;
 import io.raftkv.server.proto.InternalRequest;
-import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
-import io.raftkv.server.state.SpaceNeeded;
 import io.raftkv.server.state.TxnRoute;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -50,22 +38,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedStore {
 
-    private final RaftNode<KvResult> node;
-    private final MvccStore store;
-    private final RequestChecker checker;
-    private final int maxRequestBytes;
-    private final Executor readers;
-    private final LargeRequests large;
-    private final SpaceQuota quota;
-    private final ProposalWindow window;
+    /** What all views of a store have in common. */
+    private record Shared(
+            MvccStore store,
+            RequestChecker checker,
+            Executor readers,
+            LargeRequests large,
+            Proposals proposals,
+            LocalReads reads) {}
+
+    private final Shared shared;
     private final @Nullable SessionTicket ticket;
     private final Caller caller;
-
-    /** Completes when this member has caught up after its start. */
-    private final CompletableFuture<?> caughtUp;
-
-    /** Completes when no hash is being computed. */
-    private CompletableFuture<?> lastHash = CompletableFuture.completedFuture(null);
 
     /** The store of this member, without a quota. Its large requests do not wait for each other. */
     public ReplicatedStore(
@@ -74,77 +58,37 @@ public final class ReplicatedStore {
                 node,
                 store,
                 checker,
-                maxRequestBytes,
                 readers,
                 new LargeRequests(readers, Long.MAX_VALUE),
-                SpaceQuota.NONE,
-                Long.MAX_VALUE);
+                new Proposals(node, maxRequestBytes, SpaceQuota.NONE, Long.MAX_VALUE),
+                CompletableFuture.completedFuture(null));
     }
 
     /**
      * The store of this member.
      *
-     * @param checker validates requests before they are processed
-     * @param maxRequestBytes the maximum size of a request in the log
      * @param readers runs reads, so that a long read delays neither the applier nor a connection
-     * @param quota limits the size of the store
-     * @param windowBytes how much of its large requests this member may have in the log before they are applied
+     * @param caughtUp serializable reads wait for it, and it must not fail. After a crash, a store starts from an earlier state and
+     *     replays the log, and clients should not see time go backwards
      */
     public ReplicatedStore(
             RaftNode<KvResult> node,
             MvccStore store,
             RequestChecker checker,
-            int maxRequestBytes,
             Executor readers,
             LargeRequests large,
-            SpaceQuota quota,
-            long windowBytes) {
+            Proposals proposals,
+            CompletableFuture<?> caughtUp) {
         this(
-                node,
-                store,
-                checker,
-                maxRequestBytes,
-                readers,
-                large,
-                quota,
-                new ProposalWindow(windowBytes, Runnable::run, ReplicatedStore::refusalBehind),
+                new Shared(store, checker, readers, large, proposals, new LocalReads(node, caughtUp)),
                 null,
-                Caller.MEMBER,
-                CompletableFuture.completedFuture(null));
+                Caller.MEMBER);
     }
 
-    private ReplicatedStore(
-            RaftNode<KvResult> node,
-            MvccStore store,
-            RequestChecker checker,
-            int maxRequestBytes,
-            Executor readers,
-            LargeRequests large,
-            SpaceQuota quota,
-            ProposalWindow window,
-            @Nullable SessionTicket ticket,
-            Caller caller,
-            CompletableFuture<?> caughtUp) {
-        this.node = node;
-        this.store = store;
-        this.checker = checker;
-        this.maxRequestBytes = maxRequestBytes;
-        this.readers = readers;
-        this.large = large;
-        this.quota = quota;
-        this.window = window;
+    private ReplicatedStore(Shared shared, @Nullable SessionTicket ticket, Caller caller) {
+        this.shared = shared;
         this.ticket = ticket;
         this.caller = caller;
-        this.caughtUp = caughtUp;
-    }
-
-    /**
-     * The same store, whose serializable reads wait for {@code caughtUp}, which must not fail. After a crash, a store
-     * starts from an earlier state and replays the log, and clients should not see time go backwards.
-     */
-    public ReplicatedStore readableAfter(CompletableFuture<?> caughtUp) {
-        return new ReplicatedStore(
-                node, store, checker, maxRequestBytes, readers, large, quota, window, ticket, caller, caughtUp);
     }
 
     /**
@@ -152,8 +96,7 @@ public final class ReplicatedStore {
      * the member itself, which needs no permissions.
      */
     public ReplicatedStore as(Caller client) {
-        return new ReplicatedStore(
-                node, store, checker, maxRequestBytes, readers, large, quota, window, ticket, client, caughtUp);
+        return new ReplicatedStore(shared, ticket, client);
     }
 
     /** The user on whose behalf this object makes requests. */
@@ -166,8 +109,7 @@ public final class ReplicatedStore {
      * without executing it.
      */
     public ReplicatedStore in(SessionTicket session) {
-        return new ReplicatedStore(
-                node, store, checker, maxRequestBytes, readers, large, quota, window, session, caller, caughtUp);
+        return new ReplicatedStore(shared, session, caller);
     }
 
     /** Range: linearizable, unless the request asks for a serializable read. */
@@ -177,13 +119,16 @@ public final class ReplicatedStore {
 
     /** Like {@link #range(RangeRequest)}. A response that does not fit into {@code limit} is refused. */
     public CompletableFuture<RangeResponse> range(RangeRequest request, ResponseLimit limit) {
-        try {
-            checker.check(request);
-        } catch (KvException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
-        Executor threads = store.keys().areFew(request.getKey(), request.getRangeEnd()) ? readers : large.scans();
-        return read(request.getSerializable(), threads, () -> store.keys().range(request, caller, limit));
+        return orRefusal(() -> {
+            shared.checker.check(request);
+            Executor threads = shared.store.keys().areFew(request.getKey(), request.getRangeEnd())
+                    ? shared.readers
+                    : shared.large.scans();
+            return shared.reads.read(
+                    request.getSerializable(),
+                    threads,
+                    () -> shared.store.keys().range(request, caller, limit));
+        });
     }
 
     /**
@@ -193,8 +138,8 @@ public final class ReplicatedStore {
      * @param partBytes the approximate size of a part
      */
     public RangeParts rangeInParts(RangeRequest request, long partBytes) throws KvException {
-        checker.checkForParts(request);
-        return new RangeParts(this, store, request, caller, partBytes);
+        shared.checker.checkForParts(request);
+        return new RangeParts(this, shared.store, request, caller, partBytes);
     }
 
     /** Put. */
@@ -207,12 +152,10 @@ public final class ReplicatedStore {
      * future fails with an error that says so.
      */
     public CompletableFuture<PutResponse> put(PutRequest request, ResponseLimit limit) {
-        try {
-            checker.check(request);
-        } catch (KvException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
-        return write(InternalRequest.newBuilder().setPut(request).build(), PutResponse.class, limit);
+        return orRefusal(() -> {
+            shared.checker.check(request);
+            return write(InternalRequest.newBuilder().setPut(request).build(), PutResponse.class, limit);
+        });
     }
 
     /** DeleteRange. */
@@ -222,12 +165,11 @@ public final class ReplicatedStore {
 
     /** Like {@link #deleteRange(DeleteRangeRequest)}, with {@code limit} as for a put. */
     public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, ResponseLimit limit) {
-        try {
-            checker.check(request);
-        } catch (KvException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
-        return write(InternalRequest.newBuilder().setDeleteRange(request).build(), DeleteRangeResponse.class, limit);
+        return orRefusal(() -> {
+            shared.checker.check(request);
+            return write(
+                    InternalRequest.newBuilder().setDeleteRange(request).build(), DeleteRangeResponse.class, limit);
+        });
     }
 
     /** Txn. A read-only Txn does not enter the log. */
@@ -239,28 +181,30 @@ public final class ReplicatedStore {
      * Like {@link #txn(TxnRequest)}, with {@code limit} as for a Range if the Txn is read-only, otherwise as for a put.
      */
     public CompletableFuture<TxnResponse> txn(TxnRequest request, ResponseLimit limit) {
+        return orRefusal(() -> {
+            shared.checker.check(request);
+            return switch (TxnRoute.of(request)) {
+                case PROPOSE ->
+                    write(InternalRequest.newBuilder().setTxn(request).build(), TxnResponse.class, limit);
+                case READ_LINEARIZABLE -> readOnlyTxn(/* isSerializable= */ false, request, limit);
+                case READ_SERIALIZABLE -> readOnlyTxn(/* isSerializable= */ true, request, limit);
+            };
+        });
+    }
+
+    private CompletableFuture<TxnResponse> readOnlyTxn(
+            boolean isSerializable, TxnRequest request, ResponseLimit limit) {
+        Executor threads = shared.store.keys().areFew(request) ? shared.readers : shared.large.scans();
+        return shared.reads.read(
+                isSerializable, threads, () -> shared.store.keys().readOnlyTxn(request, caller, limit));
+    }
+
+    private static <T> CompletableFuture<T> orRefusal(Read<CompletableFuture<T>> request) {
         try {
-            checker.check(request);
+            return request.run();
         } catch (KvException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return switch (TxnRoute.of(request)) {
-            case PROPOSE -> write(InternalRequest.newBuilder().setTxn(request).build(), TxnResponse.class, limit);
-            case READ_LINEARIZABLE ->
-                read(
-                        /* isSerializable= */ false,
-                        threadsFor(request),
-                        () -> store.keys().readOnlyTxn(request, caller, limit));
-            case READ_SERIALIZABLE ->
-                read(
-                        /* isSerializable= */ true,
-                        threadsFor(request),
-                        () -> store.keys().readOnlyTxn(request, caller, limit));
-        };
-    }
-
-    private Executor threadsFor(TxnRequest readOnly) {
-        return store.keys().areFew(readOnly) ? readers : large.scans();
     }
 
     /**
@@ -280,110 +224,26 @@ public final class ReplicatedStore {
      * from it that the compaction had no effect.
      */
     private CompletableFuture<Void> reclaimAfterCompaction() {
-        return reclaim()
+        return shared.store
+                .compaction()
+                .reclaim()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         RaftNode.causeOf(failure) instanceof KvException refused && refused.error() == KvError.NO_SPACE
                                 ? new KvException(KvError.COMPACTED_BUT_NO_SPACE)
                                 : failure));
     }
 
-    /** Frees the disk space of obsolete data in this member's store. */
-    public CompletableFuture<Void> reclaim() {
-        return store.compaction().reclaim();
-    }
-
-    /** The hash of this member's keys at a revision, 0 for the current one, for comparison with other members. */
-    public CompletableFuture<KvHash> hash(long revision) {
-        return afterOtherHashes(() -> store.hash(revision));
-    }
-
-    /**
-     * The hash of this member's keys at a revision that another member has applied. Waits until this member has applied
-     * it, too.
-     */
-    public CompletableFuture<KvHash> hashOnceApplied(long revision) {
-        return store.state().revision() >= revision
-                ? hash(revision)
-                : node.read().thenCompose(index -> hash(revision));
-    }
-
-    /** The hash of all data of this member's store, for comparison with other members. */
-    public CompletableFuture<HashResponse> hashOfEverything() {
-        return afterOtherHashes(() -> {
-            try (var frozen = store.freeze()) {
-                return HashResponse.newBuilder()
-                        .setHeader(store.header(frozen.state().revision()))
-                        .setHash(new EtcdDatabase(frozen, 0, List.of()).hash())
-                        .build();
-            }
-        });
-    }
-
-    /**
-     * Computes only one hash at a time, because each reads the entire store, and several would leave no threads for other
-     * reads.
-     */
-    private synchronized <T> CompletableFuture<T> afterOtherHashes(Read<T> read) {
-        var hash = lastHash.handle((before, failure) -> read).thenCompose(next -> readOn(large.scans(), next));
-        lastHash = hash;
-        return hash;
-    }
-
     /** The maximum size of this member's store, in bytes; 0 if there is none. */
     public long quotaBytes() {
-        return quota.bytes();
-    }
-
-    /** Stores the attributes of a member on all members. */
-    public CompletableFuture<MemberAttributes> remember(MemberAttributes attributes) {
-        return propose(
-                InternalRequest.newBuilder().setMemberAttributes(attributes).build(), MemberAttributes.class);
-    }
-
-    /** The attributes of all members, as far as this member has applied the log. */
-    public CompletableFuture<List<MemberAttributes>> memberAttributes() {
-        return readNow(store::memberAttributes);
-    }
-
-    /**
-     * Claims a member id for a server that starts for the first time, and stores its attributes on all members.
-     *
-     * @return whether the claim was granted, because no other server has claimed this id
-     */
-    public CompletableFuture<Boolean> claim(MemberAttributes attributes) {
-        var request = ClaimMember.newBuilder().setAttributes(attributes);
-        return propose(InternalRequest.newBuilder().setClaimMember(request).build(), ClaimMemberAnswer.class)
-                .thenApply(ClaimMemberAnswer::getGranted);
-    }
-
-    /** The ids that no other member may get, as far as this member has applied the log. */
-    public CompletableFuture<SortedSet<Long>> retiredMembers() {
-        return readNow(store::retiredMembers);
+        return shared.proposals.quota().bytes();
     }
 
     /**
      * Completes when this member has applied everything that was committed at the time of the call. Fails at once if it
-     * {@linkplain #isStalled is stalled}, so that clients have time left to ask another member.
+     * {@linkplain LocalReads#isStalled is stalled}, so that clients have time left to ask another member.
      */
     public CompletableFuture<Long> linearize() {
-        return isStalled(node)
-                ? CompletableFuture.failedFuture(new RaftException.TimedOut("this member lacks committed entries"))
-                : node.read(RequestTimes.ofRead());
-    }
-
-    /**
-     * Whether a member has lacked committed entries for seconds, and has none to apply: its disk is full or stalled, it waits for a
-     * snapshot, or the entries arrive slowly. A member that is merely slow at applying them is not stalled. Neither is one
-     * without a leader, which should report that instead.
-     */
-    public static boolean isStalled(RaftNode<?> node) {
-        if (node.entriesBehind() == 0) {
-            return false;
-        }
-        var status = node.status();
-        return status.leader() != 0
-                && (status.appliedIndex() >= status.commitIndex()
-                        || !node.diskStall().isZero());
+        return shared.reads.linearize();
     }
 
     /** A permission that a caller needs. */
@@ -398,22 +258,22 @@ public final class ReplicatedStore {
         return caller.equals(Caller.MEMBER)
                 ? CompletableFuture.completedFuture(caller)
                 : read(() -> {
-                    requirement.check(new Access(store.auth(), caller));
+                    requirement.check(new Access(shared.store.auth(), caller));
                     return caller;
                 });
     }
 
     /** The maximum size of a request in the log, in bytes. */
     public int maxRequestBytes() {
-        return maxRequestBytes;
+        return shared.proposals.maxRequestBytes();
     }
 
     private <T extends Message> CompletableFuture<T> write(
             InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        Runnable release = large.reserve(request);
-        CompletableFuture<T> outcome = large.allowsUnread(request, store)
+        Runnable release = shared.large.reserve(request);
+        CompletableFuture<T> outcome = shared.large.allowsUnread(request, shared.store)
                 ? writeNow(request, responseType, limit)
-                : readOn(large.scans(), () -> large.refusal(request, store))
+                : scanNow(() -> shared.large.refusal(request, shared.store))
                         .thenCompose(refusal -> refusal.isEmpty()
                                 ? writeNow(request, responseType, limit)
                                 : refuse(request, refusal.get()));
@@ -429,11 +289,8 @@ public final class ReplicatedStore {
 
     private <T extends Message> CompletableFuture<T> writeNow(
             InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        try {
-            return propose(caller.sign(ticket == null ? request : ticket.on(request)), responseType, limit);
-        } catch (KvException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
+        return orRefusal(() -> shared.proposals.propose(
+                caller.sign(ticket == null ? request : ticket.on(request)), responseType, limit));
     }
 
     /** Proposes a request that is executed only if the caller has the permissions for it. */
@@ -447,45 +304,7 @@ public final class ReplicatedStore {
      * @param responseType the type of the response, see {@link io.raftkv.server.state.ApplyBatch}
      */
     public <T extends Message> CompletableFuture<T> propose(InternalRequest request, Class<T> responseType) {
-        return propose(request, responseType, ResponseLimit.UNLIMITED);
-    }
-
-    private <T extends Message> CompletableFuture<T> propose(
-            InternalRequest request, Class<T> responseType, ResponseLimit limit) {
-        byte[] command = request.toByteArray();
-        if (command.length > maxRequestBytes) {
-            return CompletableFuture.failedFuture(new KvException(KvError.REQUEST_TOO_LARGE));
-        }
-        if (!quota.admits(SpaceNeeded.by(request))) {
-            return quota.refuse();
-        }
-        var times = RequestTimes.ofProposal(node);
-        int weight = request.hasRenewLeases() ? 0 : command.length; // renewals skip the window, or leases could expire
-        return window.propose(weight, () -> node.propose(ByteBuffer.wrap(command), times))
-                .thenCompose(result -> answer(result, responseType, limit));
-    }
-
-    /**
-     * The error for the proposals that wait for the window when an earlier proposal fails. They are all refused at once, because
-     * without a leader each full window of proposals would wait for its own timeout in turn.
-     */
-    private static Throwable refusalBehind(Throwable failure) {
-        var cause = RaftNode.causeOf(failure);
-        boolean isAlsoTrueOfIt = cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;
-        return isAlsoTrueOfIt ? cause : new KvException(KvError.TOO_MANY_REQUESTS);
-    }
-
-    private static <T extends Message> CompletableFuture<T> answer(
-            KvResult result, Class<T> responseType, ResponseLimit limit) {
-        try {
-            T answer = result.answer(responseType);
-            if (!limit.takeAfterWrite(answer.getSerializedSize())) {
-                throw new KvException(KvError.DONE_BUT_ANSWER_TOO_LARGE);
-            }
-            return CompletableFuture.completedFuture(answer);
-        } catch (KvException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
+        return shared.proposals.propose(request, responseType, ResponseLimit.UNLIMITED);
     }
 
     /** A read of the store. */
@@ -505,34 +324,21 @@ public final class ReplicatedStore {
 
     /** A read of a client that may be long. */
     <T> CompletableFuture<T> scan(boolean isSerializable, Read<T> read) {
-        return read(isSerializable, large.scans(), read);
-    }
-
-    /** A serializable read sees what this member has applied, once it has caught up after its start. */
-    private <T> CompletableFuture<T> read(boolean isSerializable, Executor threads, Read<T> read) {
-        CompletableFuture<?> readable = isSerializable ? caughtUp : linearize();
-        return readable.thenCompose(done -> readOn(threads, read));
+        return shared.reads.read(isSerializable, shared.large.scans(), read);
     }
 
     /** Reads what this member has applied so far. */
     public <T> CompletableFuture<T> readNow(Read<T> read) {
-        return readOn(readers, read);
+        return LocalReads.readOn(shared.readers, read);
     }
 
-    private static <T> CompletableFuture<T> readOn(Executor threads, Read<T> read) {
-        var answer = new CompletableFuture<T>();
-        threads.execute(() -> {
-            try {
-                answer.complete(read.run());
-            } catch (KvException | RuntimeException e) {
-                answer.completeExceptionally(e);
-            }
-        });
-        return answer;
+    /** Like {@link #readNow}, for a read that may be long. */
+    public <T> CompletableFuture<T> scanNow(Read<T> read) {
+        return LocalReads.readOn(shared.large.scans(), read);
     }
 
-    /** The catalog of keyspaces, as far as this member has applied the log. */
-    public Catalog catalog() {
-        return store.catalog();
+    /** This member's copy, to be used within a read. */
+    public MvccStore local() {
+        return shared.store;
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The maximum size of this member's store. This member refuses a request that might exceed it, and raises the alarm
- * NOSPACE, which makes all members refuse such requests until an operator clears it. {@link ReplicatedStore} asks
+ * NOSPACE, which makes all members refuse such requests until an operator clears it. {@link Proposals} asks
  * {@link #admits} before it proposes a request.
  *
  * <p>Asking the store for its size for each request would be slow. So this class adds the sizes of the requests to the

@@ -173,7 +173,7 @@ public final class FirstMember {
                         machine.transport()::nonces,
                         directory,
                         allocator,
-                        replica.requests()::hashOnceApplied);
+                        replica.hashes()::hashOnceApplied);
         machine.discovery()
                 .open(new Admission(
                         config,

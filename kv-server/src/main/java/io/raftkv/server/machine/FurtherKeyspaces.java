@@ -209,7 +209,7 @@ public final class FurtherKeyspaces {
         var replica =
                 Replica.open(settings, resources, ThisMachine.startNode(settings, resources, hosted, store), store);
         parts.add(machine.discovery()
-                .offerHashes(settings.clusterId(), launch.replica().server(), replica.requests()::hashOnceApplied));
+                .offerHashes(settings.clusterId(), launch.replica().server(), replica.hashes()::hashOnceApplied));
         replica.checkForCorruption(new PeerHashSurvey(
                 settings.clusterId(), () -> otherMachines(replica.node().status()), machine.peers()));
         add(replica, launch.keyspace().group());

@@ -5,7 +5,6 @@ import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.LocalRecord;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
@@ -36,7 +35,7 @@ public final class CorruptionCheck implements LoopBody {
 
     private final Supplier<RaftStatus> status;
     private final MvccStore store;
-    private final ReplicatedStore replicated;
+    private final StoreHashes hashes;
     private final PeerHashes peers;
     private final Alarms alarms;
     private final long everyNanos;
@@ -54,13 +53,13 @@ public final class CorruptionCheck implements LoopBody {
     public CorruptionCheck(
             Supplier<RaftStatus> status,
             MvccStore store,
-            ReplicatedStore replicated,
+            StoreHashes hashes,
             PeerHashes peers,
             Alarms alarms,
             Duration every) {
         this.status = status;
         this.store = store;
-        this.replicated = replicated;
+        this.hashes = hashes;
         this.peers = peers;
         this.alarms = alarms;
         this.everyNanos = every.toNanos();
@@ -100,10 +99,10 @@ public final class CorruptionCheck implements LoopBody {
     private CompletableFuture<HashComparison> compare(int attempts) {
         // The others begin at once, or a large store would be compacted before they do.
         long revision = store.state().revision();
-        var hashing = replicated.hash(revision);
+        var hashing = hashes.hash(revision);
         var early = peers.at(revision);
         return hashing.exceptionallyCompose(failure -> revision < store.state().compactedRevision()
-                        ? replicated.hash(0)
+                        ? hashes.hash(0)
                         : CompletableFuture.failedFuture(failure))
                 .thenCompose(own -> (own.revision() == revision ? early : peers.at(own.revision()))
                         .thenApply(others -> {

@@ -2,7 +2,7 @@ package io.raftkv.server.maintenance;
 
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.kv.LocalReads;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.HealthProbe;
 import io.raftkv.server.state.MvccStore;
@@ -28,7 +28,7 @@ public record MemberHealth(RaftNode<?> node, MvccStore store) implements HealthP
         if (!disk.isGood()) {
             return CompletableFuture.completedFuture(disk);
         }
-        if (ReplicatedStore.isStalled(node)) {
+        if (LocalReads.isStalled(node)) {
             return CompletableFuture.completedFuture(
                     new Health("this member lacks committed entries; run kvctl diagnose"));
         }

@@ -87,14 +87,16 @@ public final class ClusterVersion {
             return CompletableFuture.completedFuture(true);
         }
         // A member that has just joined must first apply the announcements of the others.
-        return store.linearize().thenCompose(index -> store.memberAttributes()).thenApply(announced -> {
-            var members = node.status().configuration().members();
-            boolean all = announced.stream()
-                    .filter(member -> members.contains(member.getId()) && member.getClaim() == 0)
-                    .allMatch(member -> member.getLevel() >= level);
-            reached = all ? Math.max(reached, level) : reached;
-            return all;
-        });
+        return store.linearize()
+                .thenCompose(index -> new MemberRecords(store).attributes())
+                .thenApply(announced -> {
+                    var members = node.status().configuration().members();
+                    boolean all = announced.stream()
+                            .filter(member -> members.contains(member.getId()) && member.getClaim() == 0)
+                            .allMatch(member -> member.getLevel() >= level);
+                    reached = all ? Math.max(reached, level) : reached;
+                    return all;
+                });
     }
 
     /**
@@ -105,7 +107,7 @@ public final class ClusterVersion {
         if (reached >= ALL_CHECKED) {
             return CompletableFuture.completedFuture(null);
         }
-        return store.memberAttributes().thenAccept(announced -> {
+        return new MemberRecords(store).attributes().thenAccept(announced -> {
             var members = node.status().configuration().members();
             long capable = announced.stream()
                     .filter(member -> members.contains(member.getId()) && member.getLevel() >= ALL_CHECKED)

@@ -127,12 +127,12 @@ public record MemberChanges(
 
     /** The keyspaces that would have no majority without a member. Others whose removal has begun count as removed. */
     CompletableFuture<List<Keyspace>> needing(long id) {
-        if (store.catalog().keyspaces().isEmpty()) {
+        if (store.local().catalog().keyspaces().isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return store.retiredMembers().thenApply(retired -> {
+        return new MemberRecords(store).retired().thenApply(retired -> {
             var members = node.status().configuration().members();
-            return store.catalog().needing(id, other -> members.contains(other) && !retired.contains(other));
+            return store.local().catalog().needing(id, other -> members.contains(other) && !retired.contains(other));
         });
     }
 

@@ -31,18 +31,25 @@ public record MemberDirectory(
      * former one.
      */
     public CompletableFuture<Roster> known() {
-        return store.memberAttributes().thenCombine(store.retiredMembers(), (told, retired) -> {
-            var status = node.status();
-            return Roster.of(
-                    status.configuration(), status.configurationIsCommitted(), told, retired, initialMemberNames);
-        });
+        return new MemberRecords(store)
+                .attributes()
+                .thenCombine(new MemberRecords(store).retired(), (told, retired) -> {
+                    var status = node.status();
+                    return Roster.of(
+                            status.configuration(),
+                            status.configurationIsCommitted(),
+                            told,
+                            retired,
+                            initialMemberNames);
+                });
     }
 
     /** The members according to a configuration that has just been committed. */
     CompletableFuture<Roster> after(Configuration committed) {
-        return store.memberAttributes()
+        return new MemberRecords(store)
+                .attributes()
                 .thenCombine(
-                        store.retiredMembers(),
+                        new MemberRecords(store).retired(),
                         (told, retired) -> Roster.of(committed, true, told, retired, initialMemberNames));
     }
 

@@ -86,7 +86,8 @@ public record MemberIdAllocator(MemberDirectory directory, MemberChanges changes
                 .addAllClientUrls(joiningMember.getClientUrlsList())
                 .setClaim(joiningMember.getClaim())
                 .build();
-        return store.claim(attributes)
+        return new MemberRecords(store)
+                .claim(attributes)
                 .thenApply(granted -> granted
                         ? new Answer(Outcome.ENLISTED, id, roster)
                         : new Answer(Outcome.STARTED_BEFORE, 0, roster));

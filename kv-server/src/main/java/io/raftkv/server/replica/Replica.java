@@ -10,6 +10,7 @@ import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.kv.Proposals;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SpaceQuota;
 import io.raftkv.server.lease.LeaseRequests;
@@ -21,10 +22,12 @@ import io.raftkv.server.maintenance.FormatUpgrade;
 import io.raftkv.server.maintenance.MemberHealth;
 import io.raftkv.server.maintenance.PeerHashes;
 import io.raftkv.server.maintenance.QuotaWatch;
+import io.raftkv.server.maintenance.StoreHashes;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.members.MemberIds;
+import io.raftkv.server.members.MemberRecords;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.observe.HealthPage;
 import io.raftkv.server.observe.HttpEndpoints;
@@ -63,6 +66,7 @@ public final class Replica {
     private final MvccStore store;
     private final SpaceQuota quota;
     private final ReplicatedStore requests;
+    private final StoreHashes hashes;
     private final ClusterVersion version;
     private final Alarms alarms;
     private final MemberDirectory members;
@@ -102,16 +106,16 @@ public final class Replica {
         this.quota = new SpaceQuota(settings.maintenance().quotaBytes(), store::sizeInBytes, store.compaction());
         store.migration().stayBelow(quota::bytes);
         store.compaction().start(resources.scheduler());
+        long windowBytes = settings.node().raft().windows().maxUncommittedBytes() / WINDOWS_PER_LEADER;
         this.requests = new ReplicatedStore(
-                        node,
-                        store,
-                        new RequestChecker(limits.maxTxnOps()),
-                        limits.maxRequestBytes(),
-                        resources.readers(),
-                        resources.large(),
-                        quota,
-                        settings.node().raft().windows().maxUncommittedBytes() / WINDOWS_PER_LEADER)
-                .readableAfter(caughtUp);
+                node,
+                store,
+                new RequestChecker(limits.maxTxnOps()),
+                resources.readers(),
+                resources.large(),
+                new Proposals(node, limits.maxRequestBytes(), quota, windowBytes),
+                caughtUp);
+        this.hashes = new StoreHashes(node, requests);
         this.version = new ClusterVersion(node, requests);
         this.alarms = new Alarms(requests, store, version);
         alarms.register(resources.registry());
@@ -165,11 +169,12 @@ public final class Replica {
                         settings.self().clientUrls().stream().map(Url::toString).toList())
                 .setLevel(ClusterVersion.OWN)
                 .build();
+        var records = new MemberRecords(requests);
         return requests.linearize()
-                .thenCompose(index -> requests.memberAttributes())
+                .thenCompose(index -> records.attributes())
                 .thenCompose(known -> known.contains(attributes)
                         ? CompletableFuture.completedFuture(attributes)
-                        : requests.remember(attributes));
+                        : records.remember(attributes));
     }
 
     /** Copies the users without waiting for a client, so that later changes in the first keyspace have no effect here. */
@@ -201,7 +206,7 @@ public final class Replica {
     /** Compares the replicas' data regularly, if the settings ask for it. Returns the check, for other occasions. */
     public CorruptionCheck checkForCorruption(PeerHashes peers) {
         var interval = settings.maintenance().corruptCheckTime();
-        var check = new CorruptionCheck(node::status, store, requests, peers, alarms, interval);
+        var check = new CorruptionCheck(node::status, store, hashes, peers, alarms, interval);
         if (interval.isPositive()) {
             resources.lifecycle().run(resources.checks(), "corruption-check", check);
         }
@@ -295,5 +300,9 @@ public final class Replica {
 
     ReplicaServices services() {
         return services;
+    }
+
+    public StoreHashes hashes() {
+        return hashes;
     }
 }

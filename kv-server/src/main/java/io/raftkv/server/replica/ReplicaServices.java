@@ -98,7 +98,7 @@ public final class ReplicaServices {
                 replica.requests(), replica.store(), logins, settings.auth().commonNames(), firstUsers);
         this.sessions = new SessionService(version, resources.random());
         this.maintenance = new MaintenanceService(
-                node, replica.store(), replica.requests(), replica.alarms(), resources.registry());
+                node, replica.store(), replica.requests(), replica.hashes(), replica.alarms(), resources.registry());
     }
 
     /**

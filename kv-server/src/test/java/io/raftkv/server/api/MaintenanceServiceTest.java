@@ -54,7 +54,7 @@ class MaintenanceServiceTest {
 
     private static List<String> errors(RaftNode<KvResult> node, MvccStore store) {
         var call = new TestCall<StatusResponse>();
-        new MaintenanceService(node, store, requests(node, store), null, new SimpleMeterRegistry())
+        new MaintenanceService(node, store, requests(node, store), null, null, new SimpleMeterRegistry())
                 .status(StatusRequest.getDefaultInstance(), call);
         return call.responses().getFirst().getErrorsList();
     }

@@ -15,6 +15,7 @@ import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Machine;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.ClusterVersion;
+import io.raftkv.server.members.MemberRecords;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.proto.MemberAttributes;
 import java.nio.ByteBuffer;
@@ -110,18 +111,20 @@ class ControlPlaneTest {
         var machines = new Machines(1, 3);
         var store = new ReplicatedStore(
                 machines.cluster.node(1), machines.site(1).store, new RequestChecker(128), 4_096, Runnable::run);
-        machines.await(store.remember(MemberAttributes.newBuilder()
-                .setId(2)
-                .setLevel(ClusterVersion.AUTH)
-                .build()));
+        machines.await(new MemberRecords(store)
+                .remember(MemberAttributes.newBuilder()
+                        .setId(2)
+                        .setLevel(ClusterVersion.AUTH)
+                        .build()));
 
         assertThatThrownBy(() -> machines.add("a", 3)).hasMessageContaining("does not support keyspaces");
         assertThat(machines.catalog().isUsed()).isFalse();
 
-        machines.await(store.remember(MemberAttributes.newBuilder()
-                .setId(2)
-                .setLevel(ClusterVersion.KEYSPACES)
-                .build()));
+        machines.await(new MemberRecords(store)
+                .remember(MemberAttributes.newBuilder()
+                        .setId(2)
+                        .setLevel(ClusterVersion.KEYSPACES)
+                        .build()));
         machines.add("a", 3);
         assertThatThrownBy(() -> machines.admin(admin -> admin.set(resize("a", 1))))
                 .hasMessageContaining("upgrade them first");

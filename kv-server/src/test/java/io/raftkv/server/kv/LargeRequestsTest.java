@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.server.SimulatedMember;
+import io.raftkv.server.maintenance.StoreHashes;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.RequestChecker;
@@ -49,11 +50,10 @@ class LargeRequestsTest {
                 member.node(),
                 member.store(),
                 new RequestChecker(128),
-                4_096,
                 Runnable::run,
                 large,
-                SpaceQuota.NONE,
-                Long.MAX_VALUE);
+                new Proposals(member.node(), 4_096, SpaceQuota.NONE, Long.MAX_VALUE),
+                CompletableFuture.completedFuture(null));
     }
 
     /** Applies the puts of keys that begin with "s", without any limit. */
@@ -244,7 +244,7 @@ class LargeRequestsTest {
         var scans = List.of(
                 store.range(Requests.everything().build()),
                 store.txn(txn(op(Requests.everything())).build()),
-                store.hash(0));
+                new StoreHashes(member.node(), store).hash(0));
 
         assertThat(member.await(store.range(Requests.get("a").build())).getCount())
                 .isEqualTo(1);

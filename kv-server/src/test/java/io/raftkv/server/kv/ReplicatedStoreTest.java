@@ -8,6 +8,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.server.SimulatedMember;
+import io.raftkv.server.mvcc.RequestChecker;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,14 @@ class ReplicatedStoreTest {
     void serializableReadsWaitUntilTheMemberHasCaughtUpAfterItsStart() {
         var member = new SimulatedMember();
         var caughtUp = new CompletableFuture<Void>();
-        var store = member.replicated().readableAfter(caughtUp);
+        var store = new ReplicatedStore(
+                member.node(),
+                member.store(),
+                new RequestChecker(128),
+                Runnable::run,
+                new LargeRequests(Runnable::run, Long.MAX_VALUE),
+                new Proposals(member.node(), 4_096, SpaceQuota.NONE, Long.MAX_VALUE),
+                caughtUp);
         var request = RangeRequest.newBuilder().setKey(KEY).setSerializable(true);
 
         var range = store.range(request.build());

@@ -100,8 +100,13 @@ class CorruptionCheckTest {
     }
 
     private Loop start(PeerHashes peers) {
-        var check =
-                new CorruptionCheck(member.node()::status, member.store(), member.replicated(), peers, alarms, EVERY);
+        var check = new CorruptionCheck(
+                member.node()::status,
+                member.store(),
+                new StoreHashes(member.node(), member.replicated()),
+                peers,
+                alarms,
+                EVERY);
         Loop loop = member.environment().newLoop("check", check);
         loop.start();
         member.environment().run();
@@ -114,7 +119,7 @@ class CorruptionCheckTest {
     }
 
     private KvHash own() {
-        return member.replicated().hash(0).join();
+        return new StoreHashes(member.node(), member.replicated()).hash(0).join();
     }
 
     private static CompletableFuture<Map<Long, KvHash>> answer(KvHash hash) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.members.ClusterVersion;
+import io.raftkv.server.members.MemberRecords;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.TestStore;
 import io.raftkv.server.proto.MemberAttributes;
@@ -19,7 +20,7 @@ class FormatUpgradeTest {
     void onlyALargeStoreWhoseMembersAreAllUpgradedChangesItsFormat(long largeBytes, int level, boolean changes)
             throws KvException {
         var member = new SimulatedMember();
-        member.await(member.replicated()
+        member.await(new MemberRecords(member.replicated())
                 .remember(MemberAttributes.newBuilder().setId(1).setLevel(level).build()));
         var test = new TestStore();
         test.store = new MvccStore(test.memory, new StoreLimits(10, 0, 0, largeBytes, 0));

@@ -11,6 +11,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.members.ClusterVersion;
+import io.raftkv.server.members.MemberRecords;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.permissions.AuthChanges;
 import io.raftkv.server.permissions.AuthState;
@@ -86,7 +87,7 @@ class LoggedCallerTest {
     @MethodSource("requests")
     void duringAnUpgradeNoEntryIsLoggedThatOnlySomeMembersWouldRefuse(InternalRequest request) {
         var earlier = MemberAttributes.newBuilder().setId(1).setLevel(ClusterVersion.KEYSPACE_SETTINGS);
-        member.await(member.replicated().remember(earlier.build()));
+        member.await(new MemberRecords(member.replicated()).remember(earlier.build()));
         long before = member.store().state().appliedIndex();
 
         assertThat(member.refusal(level.proposeAs(Caller.ANONYMOUS, request, Message.class)))

@@ -8,6 +8,7 @@ import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.FirstKeyspace;
 import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.members.MemberRecords;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.state.MvccStore;
 import java.util.Comparator;
@@ -142,7 +143,7 @@ public final class RoutingTable {
 
     /** Reads the client URLs of the machines again. */
     public CompletableFuture<?> learnHosts() {
-        return requests.memberAttributes().thenAccept(announced -> {
+        return new MemberRecords(requests).attributes().thenAccept(announced -> {
             var members = node.status().configuration().members();
             machineHosts = hostsOf(announced.stream()
                     .filter(member -> members.contains(member.getId()))
