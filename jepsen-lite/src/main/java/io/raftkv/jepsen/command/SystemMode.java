@@ -1,0 +1,92 @@
+package io.raftkv.jepsen.command;
+
+import io.raftkv.jepsen.campaign.Campaign;
+import io.raftkv.jepsen.campaign.Coverage;
+import io.raftkv.jepsen.checker.Conclusion;
+import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.system.SystemDescription;
+import io.raftkv.jepsen.system.SystemFile;
+import io.raftkv.jepsen.system.SystemWorld;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+
+/** {@code run --system}: the servers that a file describes. */
+record SystemMode(RunCommand run, Path file) implements Mode {
+
+    /** The usual time to start the servers of a system, and to read everything back. */
+    private static final Duration OVERHEAD_OF_RUN = Duration.ofSeconds(5);
+
+    private static final List<String> OF_ONE_TEST =
+            List.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit");
+
+    @Override
+    public Conclusion test() throws IOException, InterruptedException {
+        if (!run.command().getParseResult().matchedPositionals().isEmpty()) {
+            throw run.badUsage("--system takes one file, and no further arguments");
+        }
+        SystemDescription description = run.validated(() -> SystemFile.read(file));
+        var network = run.isGiven("--network") ? run.validated(run.processFlags::networkKind) : null;
+        var notes = new ArrayList<String>();
+        var systemWorld = SystemWorld.of(description, network, null, notes::add);
+        if (run.within != null && (run.flags.schedule() != null || run.isGiven("--runs"))) {
+            throw run.badUsage("--within chooses random faults for each run; omit it, or --schedule and --runs");
+        }
+        boolean isSearch = run.isSearch(OF_ONE_TEST, List.of("--schedule", "--runs"));
+        boolean choosesFaults = !run.isGiven("--nemesis") && run.flags.schedule() == null;
+        TestSpec usual = run.flags.changed(description.test("none", run.flags.seed()), description);
+        if (choosesFaults && (isSearch || run.runs > 1)) {
+            systemWorld.requirePossibleFaults(usual.nodes());
+        }
+
+        List<String> kinds = choosesFaults ? systemWorld.kinds(usual.nodes()) : Nemeses.names(usual.nemesis());
+        Coverage plan = Coverage.ofRetried(kinds);
+        var campaign = new Campaign(
+                file.toString(),
+                run.options(run.flags.seed(), run.within, isSearch || run.shrinks),
+                plan,
+                run.reportOfRun(network == NetworkKind.PROXY ? " --network proxy" : ""));
+        notes.forEach(campaign::announce);
+        LongFunction<TestSpec> random = seed -> run.flags.changed(systemWorld.draw(seed, usual.nodes()), description);
+        if (!isSearch) {
+            return campaign.runEach(systemWorld::open, seed -> run.planOf(random.apply(seed)), run.runs);
+        } else if (!choosesFaults) {
+            return campaign.search(systemWorld::open, random, 1);
+        }
+        campaign.announce(describePlan(systemWorld, usual));
+        return campaign.search(
+                systemWorld::open,
+                seed -> {
+                    List<String> next = plan.faultToRetry()
+                            .map(List::of)
+                            .orElseGet(() -> systemWorld.nextKinds(plan.untriedFaults(), usual.nodes()));
+                    return next.isEmpty()
+                            ? random.apply(seed)
+                            : run.flags.changed(description.test(String.join("+", next), seed), description);
+                },
+                1);
+    }
+
+    private String describePlan(SystemWorld systemWorld, TestSpec usual) {
+        List<String> planned = systemWorld.runsForAllKinds(usual.nodes());
+        int needed = planned.size();
+        Duration time = planned.stream()
+                .map(faults -> run.flags
+                        .changed(usual.nemesis(faults), systemWorld.system())
+                        .time()
+                        .plus(OVERHEAD_OF_RUN))
+                .reduce(Duration.ZERO, Duration::plus);
+        var kinds = systemWorld.kinds(usual.nodes());
+        var omitted = systemWorld.omittedKinds(usual.nodes());
+        return "plan: " + usual.workload() + " under " + (kinds.isEmpty() ? "no faults" : String.join(", ", kinds))
+                + "; that takes about "
+                + time.toSeconds() + " s in " + needed
+                + (needed == 1 ? " run" : " runs") + ", or longer if the servers start slowly"
+                + (omitted.isEmpty() ? "" : "\nnot in the plan: " + String.join(", ", omitted));
+    }
+}
