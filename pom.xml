@@ -69,6 +69,7 @@
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
+    <asm.version>9.11.1</asm.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -245,6 +246,11 @@
         <groupId>org.jline</groupId>
         <artifactId>jline</artifactId>
         <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-tree</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

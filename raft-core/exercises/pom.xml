@@ -60,7 +60,6 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-tree</artifactId>
-      <version>9.11.1</version>
     </dependency>
     <!-- The judge runs the rules' tests. -->
     <dependency>
