@@ -18,10 +18,8 @@ import java.util.Set;
  * @param heading the first lines of the text: what was compared, and where
  * @param ours this project's name among the contenders
  * @param concurrencyTitle the name of the concurrency, such as clients
- * @param targets the targets
  */
-public record ComparisonReport(
-        String name, String heading, String ours, String concurrencyTitle, List<ComparisonTarget> targets) {
+public record ComparisonReport(String name, String heading, String ours, String concurrencyTitle) {
 
     private static final Set<Metric> COMPARED = EnumSet.of(Metric.THROUGHPUT, Metric.P50, Metric.P99, Metric.CPU);
 
@@ -41,12 +39,11 @@ public record ComparisonReport(
         return text;
     }
 
-    /** The tables with all results and with the targets. */
+    /** The tables with all results. */
     String markdown(Samples samples) {
         var text = new StringBuilder(heading).append("\n\n");
         figures(samples, text);
-        text.append("\nA ratio is our median over all rounds ÷ that contender's.\n\n");
-        targets(samples, text);
+        text.append("\nA ratio is our median over all rounds ÷ that contender's.\n");
         return text.toString();
     }
 
@@ -78,21 +75,6 @@ public record ComparisonReport(
             cells.add(contender.equals(ours) ? "" : number(samples.ratio(ours, contender, of, metric)));
         }
         return cells;
-    }
-
-    private void targets(Samples samples, StringBuilder text) {
-        row(text, List.of("target", concurrencyTitle, "required", "measured", ""));
-        row(text, List.of("---", "---", "---", "---", "---"));
-        for (var target : targets) {
-            row(
-                    text,
-                    List.of(
-                            target.what(),
-                            target.of().concurrencyText(),
-                            target.boundText(),
-                            number(target.value(ours, samples)),
-                            target.verdict(ours, samples).text()));
-        }
     }
 
     /** All samples, not only the medians. */

@@ -35,11 +35,6 @@ public enum Metric {
         return title;
     }
 
-    /** Whether lower values are better. */
-    boolean lessIsBetter() {
-        return this != THROUGHPUT;
-    }
-
     /** The value for a sample; not finite if no operation succeeded. */
     public double of(Sample sample) {
         var measured = sample.measured();

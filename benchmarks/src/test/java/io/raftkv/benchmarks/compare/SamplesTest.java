@@ -2,7 +2,6 @@ package io.raftkv.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SamplesTest {
@@ -33,32 +32,14 @@ class SamplesTest {
     }
 
     @Test
-    void throughputMustReachItsBoundFromAboveAndLatencyFromBelow() {
-        var samples = samples("ours", 3_000);
-        samples("peer", 1_000).all().forEach(samples::add);
-
-        assertThat(target(Metric.THROUGHPUT, 3).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.REACHED);
-        assertThat(target(Metric.THROUGHPUT, 3.1).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.MISSED);
-        assertThat(target(Metric.P50, 1).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.REACHED);
-        assertThat(target(Metric.P50, 0.5).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.MISSED);
-    }
-
-    @Test
-    void targetAgainstAPeerThatTookNoPartIsNotMeasured() {
-        assertThat(target(Metric.THROUGHPUT, 3).verdict("ours", samples("ours", 3_000)))
-                .isEqualTo(ComparisonTarget.Verdict.NOT_MEASURED);
-    }
-
-    @Test
     void reportHasARowForEachContenderWithRatiosAtThePeers() {
         var samples = samples("ours", 3_000);
         samples("peer", 1_000).all().forEach(samples::add);
-        var report = new ComparisonReport("kv", "heading", "ours", "clients", List.of(target(Metric.THROUGHPUT, 2.5)));
+        var report = new ComparisonReport("kv", "heading", "ours", "clients");
 
         assertThat(report.markdown(samples))
                 .contains("| puts | 64 | ours | 3000 |")
-                .contains("| puts | 64 | peer | 1000 |")
-                .contains("| wish | 64 | ≥ 2.5 × peer | 3.00 | reached |");
+                .contains("| puts | 64 | peer | 1000 |");
         assertThat(ComparisonReport.csv(samples).lines()).hasSize(3);
     }
 
@@ -82,10 +63,6 @@ class SamplesTest {
         var measurement = new Measurement(1, 2, 3, 4, 5, 6, 7);
 
         assertThat(Measurement.parse(measurement.toLine())).isEqualTo(measurement);
-    }
-
-    private static ComparisonTarget target(Metric metric, double bound) {
-        return new ComparisonTarget("wish", PUTS, metric, "peer", bound);
     }
 
     private static Samples samples(String contender, long... perSecond) {

@@ -3,7 +3,6 @@ package io.raftkv.benchmarks.compare.kv;
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
 import io.raftkv.benchmarks.compare.ComparisonReport;
-import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
 import io.raftkv.benchmarks.compare.Sample;
 import io.raftkv.benchmarks.compare.Samples;
@@ -104,11 +103,8 @@ public final class KeyspacesCommand implements Callable<Integer> {
         }
         String heading = "Many keyspaces on " + SERVERS + " servers; medians of " + plan.rounds() + " rounds. "
                 + Surroundings.describe() + ".\n\n" + String.join("\n", lines);
-        var targets = PUTS.stream()
-                .map(of -> new ComparisonTarget("puts", of, Metric.THROUGHPUT, ONE, 0.8))
-                .toList();
-        System.out.print(new ComparisonReport("keyspaces", heading, MANY, CONCURRENCY, targets)
-                .write(samples, options.directory()));
+        System.out.print(
+                new ComparisonReport("keyspaces", heading, MANY, CONCURRENCY).write(samples, options.directory()));
         System.err.println("compare: written to " + options.directory());
         return 0;
     }

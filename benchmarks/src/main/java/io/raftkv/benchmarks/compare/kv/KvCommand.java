@@ -69,7 +69,7 @@ public final class KvCommand implements Callable<Integer> {
     private static ComparisonReport report(KvPlan plan, Set<ServerKind> kinds) throws IOException {
         String heading = "Servers: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds() + " rounds, "
                 + plan.keys() + " keys, values of 256 B. " + Surroundings.describe() + ".";
-        return new ComparisonReport("kv", heading, ServerKind.RAFTKV.title(), "clients", KvPlan.targets());
+        return new ComparisonReport("kv", heading, ServerKind.RAFTKV.title(), "clients");
     }
 
     /** The measurements of one kind of server in one round. */

@@ -1,12 +1,9 @@
 package io.raftkv.benchmarks.compare.kv;
 
 import io.raftkv.benchmarks.compare.Case;
-import io.raftkv.benchmarks.compare.ComparisonTarget;
-import io.raftkv.benchmarks.compare.Metric;
 import io.raftkv.benchmarks.load.LoadWorkload;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The measurements of a server comparison, and their durations. Every round starts new servers with empty directories, first
@@ -110,32 +107,5 @@ record KvPlan(
     static Case gets(boolean isSerializable) {
         var workload = isSerializable ? LoadWorkload.SERIALIZABLE_GET : LoadWorkload.LINEARIZABLE_GET;
         return new Case(workload.title(), WARM_UP_CLIENTS);
-    }
-
-    /** The performance goals of this project's server, which apply to each load generator. */
-    static List<ComparisonTarget> targets() {
-        var ofOne = List.of(
-                target(firstPuts(WARM_UP_CLIENTS), Metric.THROUGHPUT, 1),
-                target(puts(WARM_UP_CLIENTS), Metric.THROUGHPUT, 3),
-                target(firstPuts(1), Metric.P50, 1),
-                target(puts(1), Metric.P50, 0.5),
-                target(gets(false), Metric.THROUGHPUT, 3),
-                target(gets(true), Metric.THROUGHPUT, 3),
-                target(puts(WARM_UP_CLIENTS), Metric.RESIDENT, 1.5));
-        return Stream.concat(
-                        ofOne.stream(),
-                        ofOne.stream()
-                                .map(target -> target(target.of().withGoClients(), target.metric(), target.bound())))
-                .toList();
-    }
-
-    private static ComparisonTarget target(Case of, Metric metric, double bound) {
-        String what = of.load() + ", "
-                + switch (metric) {
-                    case P50 -> "latency p50";
-                    case RESIDENT -> "memory";
-                    default -> "throughput";
-                };
-        return new ComparisonTarget(what, of, metric, ServerKind.ETCD.title(), bound);
     }
 }

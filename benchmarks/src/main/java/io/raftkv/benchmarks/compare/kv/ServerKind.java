@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 public enum ServerKind {
     /** This project's server. */
     RAFTKV("raft-kv"),
-    /** The server that the targets refer to. */
+    /** The peer. */
     ETCD("etcd");
 
     private final String title;

@@ -3,8 +3,6 @@ package io.raftkv.benchmarks.compare.pace;
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
 import io.raftkv.benchmarks.compare.ComparisonReport;
-import io.raftkv.benchmarks.compare.ComparisonTarget;
-import io.raftkv.benchmarks.compare.Metric;
 import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
@@ -13,7 +11,6 @@ import io.raftkv.benchmarks.compare.watch.CountedWatches;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -44,7 +41,7 @@ public final class PaceCommand implements Callable<Integer> {
         rounds.run(1, turn -> measureMix(plan, turn)).all().forEach(samples::add);
         String heading = "At the pace of real use: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds()
                 + " rounds. " + Surroundings.describe() + ".";
-        var report = new ComparisonReport("pace", heading, ServerKind.RAFTKV.title(), CONCURRENCY, PacePlan.targets());
+        var report = new ComparisonReport("pace", heading, ServerKind.RAFTKV.title(), CONCURRENCY);
         System.out.print(report.write(samples, options.directory()));
         System.err.println("compare: written to " + options.directory());
         return 0;
@@ -125,22 +122,6 @@ public final class PaceCommand implements Callable<Integer> {
         /** The same plan with another number of rounds. */
         PacePlan rounds(int other) {
             return new PacePlan(other, duration, between);
-        }
-
-        /** The targets of this project's server. */
-        static List<ComparisonTarget> targets() {
-            return List.of(
-                    target(FIRST_PUTS, Metric.CPU, 1),
-                    target(FIRST_PUTS, Metric.P50, 1),
-                    target(LATER_PUTS, Metric.CPU, 0.7),
-                    target(LATER_PUTS, Metric.P50, 0.7),
-                    target(LATER_PUTS, Metric.P99, 1),
-                    target(FIRST_MIX, Metric.P50, 1),
-                    target(LATER_MIX, Metric.RESIDENT, 2));
-        }
-
-        private static ComparisonTarget target(Case of, Metric metric, double bound) {
-            return new ComparisonTarget(of.load() + ", " + metric.title(), of, metric, ServerKind.ETCD.title(), bound);
         }
     }
 }

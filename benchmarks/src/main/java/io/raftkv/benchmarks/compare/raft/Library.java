@@ -6,7 +6,7 @@ import java.io.IOException;
 enum Library {
     /** This project's library. */
     RAFTKV("raft-kv"),
-    /** The library that the targets refer to. */
+    /** The library that {@link RatioBounds} refer to. */
     JRAFT("SOFAJRaft"),
     /** Apache Ratis. */
     RATIS("Ratis");

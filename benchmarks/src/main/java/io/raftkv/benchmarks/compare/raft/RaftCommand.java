@@ -135,7 +135,7 @@ public final class RaftCommand implements Callable<Integer> {
         String names = libraries.stream().map(Library::title).collect(Collectors.joining(", "));
         String heading = "Raft libraries: " + names + "; medians of " + plan.rounds() + " rounds. "
                 + Surroundings.describe() + ".";
-        return new ComparisonReport("raft", heading, Library.RAFTKV.title(), "window", RaftPlan.targets());
+        return new ComparisonReport("raft", heading, Library.RAFTKV.title(), "window");
     }
 
     private Set<Library> libraries() {

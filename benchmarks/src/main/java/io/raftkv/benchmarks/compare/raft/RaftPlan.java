@@ -1,8 +1,6 @@
 package io.raftkv.benchmarks.compare.raft;
 
 import io.raftkv.benchmarks.compare.Case;
-import io.raftkv.benchmarks.compare.ComparisonTarget;
-import io.raftkv.benchmarks.compare.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +34,12 @@ record RaftPlan(int rounds, Load cold, List<Load> warmUp, List<Load> loads) {
             return new Load(row, rate, payloadBytes, duration);
         }
 
-        private static String size(int bytes) {
+        static String size(int bytes) {
             return bytes >= 1 << 10 ? (bytes >> 10) + " KiB" : bytes + " B";
         }
     }
 
-    private static final int PAYLOAD_BYTES = 256;
+    static final int PAYLOAD_BYTES = 256;
     private static final int SMALL_BYTES = 16;
     private static final int LARGE_BYTES = 4 << 10;
     private static final List<Integer> WINDOWS = List.of(1, 64, 256, 1024, 4096);
@@ -85,32 +83,5 @@ record RaftPlan(int rounds, Load cold, List<Load> warmUp, List<Load> loads) {
                         Load.closed(1, PAYLOAD_BYTES, warmUp.dividedBy(4)),
                         Load.closed(64, PAYLOAD_BYTES, warmUp.dividedBy(4))),
                 List.copyOf(loads));
-    }
-
-    /** The targets of this project's library. */
-    static List<ComparisonTarget> targets() {
-        List<ComparisonTarget> targets = new ArrayList<>();
-        targets.add(throughput(64, 2.5));
-        targets.add(throughput(256, 2.5));
-        targets.add(throughput(1024, 3));
-        targets.add(throughput(4096, 4));
-        targets.add(latency(1, Metric.P50, 0.5));
-        WINDOWS.forEach(window -> targets.add(latency(window, Metric.P99, 1)));
-        targets.add(target("CPU of all three nodes, 256 B", 1024, Metric.CPU, "", 6));
-        return targets;
-    }
-
-    /** At least {@code ratio} times SOFAJRaft's throughput. */
-    static ComparisonTarget throughput(int window, double ratio) {
-        return target("throughput, 256 B", window, Metric.THROUGHPUT, Library.JRAFT.title(), ratio);
-    }
-
-    /** At most {@code ratio} times SOFAJRaft's latency. */
-    static ComparisonTarget latency(int window, Metric metric, double ratio) {
-        return target("latency " + metric.title() + ", 256 B", window, metric, Library.JRAFT.title(), ratio);
-    }
-
-    private static ComparisonTarget target(String what, int window, Metric metric, String peer, double bound) {
-        return new ComparisonTarget(what, new Case(Load.size(PAYLOAD_BYTES), window), metric, peer, bound);
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.benchmarks.compare.raft;
 
-import io.raftkv.benchmarks.compare.ComparisonTarget;
+import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.Metric;
 import io.raftkv.benchmarks.compare.Samples;
 import io.raftkv.benchmarks.compare.Surroundings;
@@ -15,18 +15,24 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The minimum results of this library relative to SOFAJRaft in the same run, for detecting regressions. Unlike {@link
- * RaftPlan#targets}, which are goals, these bounds allow for the variation between machines, so a violated bound
- * has a real cause.
+ * The minimum results of this library relative to SOFAJRaft in the same run, for detecting regressions. They allow for the variation
+ * between machines, so a violated bound has a real cause.
  *
  * @param bounds at least one ratio to the peer
  */
-record RatioBounds(List<ComparisonTarget> bounds) {
+record RatioBounds(List<Bound> bounds) {
 
     private static final Pattern NAME = Pattern.compile("(throughput|p50)\\.([1-9][0-9]{0,5})");
 
     RatioBounds {
         bounds = List.copyOf(bounds);
+    }
+
+    /** The lowest ratio to the peer's throughput, or the highest to its median latency. */
+    record Bound(Case of, boolean isOfLatency, double ratio) {
+        String what() {
+            return (isOfLatency ? "latency p50, " : "throughput, ") + of.load();
+        }
     }
 
     /** The results of checking the bounds, one line for each in one of three lists. */
@@ -69,7 +75,7 @@ record RatioBounds(List<ComparisonTarget> bounds) {
         try (var reader = Files.newBufferedReader(file)) {
             properties.load(reader);
         }
-        List<ComparisonTarget> bounds = new ArrayList<>();
+        List<Bound> bounds = new ArrayList<>();
         for (String name : new TreeSet<>(properties.stringPropertyNames())) {
             bounds.add(bound(file, name, properties.getProperty(name)));
         }
@@ -79,16 +85,16 @@ record RatioBounds(List<ComparisonTarget> bounds) {
         return new RatioBounds(bounds);
     }
 
-    private static ComparisonTarget bound(Path file, String name, String value) {
+    private static Bound bound(Path file, String name, String value) {
         var parts = NAME.matcher(name);
         if (!parts.matches()) {
             throw new IllegalArgumentException(file + ": " + name + " must be throughput.WINDOW or p50.WINDOW");
         }
         int window = Integer.parseInt(parts.group(2));
-        double ratio = number(file, name, value);
-        return parts.group(1).equals("p50")
-                ? RaftPlan.latency(window, Metric.P50, ratio)
-                : RaftPlan.throughput(window, ratio);
+        return new Bound(
+                new Case(RaftPlan.Load.size(RaftPlan.PAYLOAD_BYTES), window),
+                parts.group(1).equals("p50"),
+                number(file, name, value));
     }
 
     private static double number(Path file, String name, String value) {
@@ -107,24 +113,23 @@ record RatioBounds(List<ComparisonTarget> bounds) {
     Outcome check(Samples samples) {
         var outcome = new Outcome(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         String ours = Library.RAFTKV.title();
+        String peer = Library.JRAFT.title();
         for (var bound : bounds) {
-            String where = bound.what() + ", window " + bound.of().concurrencyText() + ": must be " + bound.boundText();
-            String line = where + ", is " + String.format(Locale.ROOT, "%.2f", bound.value(ours, samples));
+            String where = bound.what() + ", window " + bound.of().concurrencyText() + ": must be "
+                    + (bound.isOfLatency() ? "≤ " : "≥ ") + bound.ratio() + " × " + peer;
+            double ratio = samples.ratio(ours, peer, bound.of(), bound.isOfLatency() ? Metric.P50 : Metric.THROUGHPUT);
             // If a contender answered nothing, its latency is 0, which would look like the best possible value.
-            if (!answered(samples, ours, bound) || !answered(samples, bound.peer(), bound)) {
+            if (!answered(samples, ours, bound) || !answered(samples, peer, bound) || !Double.isFinite(ratio)) {
                 outcome.notMeasured.add(where);
-                continue;
-            }
-            switch (bound.verdict(ours, samples)) {
-                case REACHED -> outcome.held.add(line);
-                case MISSED -> outcome.broken.add(line);
-                case NOT_MEASURED -> outcome.notMeasured.add(where);
+            } else {
+                boolean holds = bound.isOfLatency() ? ratio <= bound.ratio() : ratio >= bound.ratio();
+                (holds ? outcome.held : outcome.broken).add(where + String.format(Locale.ROOT, ", is %.2f", ratio));
             }
         }
         return outcome;
     }
 
-    private static boolean answered(Samples samples, String contender, ComparisonTarget bound) {
+    private static boolean answered(Samples samples, String contender, Bound bound) {
         return samples.median(contender, bound.of(), Metric.THROUGHPUT) > 0;
     }
 }

@@ -48,8 +48,7 @@ public final class WatchCommand implements Callable<Integer> {
                 "Watches and leases: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds()
                         + " rounds, values of 256 B, " + plan.leases() + " leases. " + Surroundings.describe() + ".",
                 ServerKind.RAFTKV.title(),
-                CONCURRENCY,
-                plan.targets());
+                CONCURRENCY);
         System.out.print(report.write(samples, options.directory()));
         System.err.println("compare: written to " + options.directory());
         return 0;

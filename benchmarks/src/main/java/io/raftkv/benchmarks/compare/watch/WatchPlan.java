@@ -1,9 +1,6 @@
 package io.raftkv.benchmarks.compare.watch;
 
 import io.raftkv.benchmarks.compare.Case;
-import io.raftkv.benchmarks.compare.ComparisonTarget;
-import io.raftkv.benchmarks.compare.Metric;
-import io.raftkv.benchmarks.compare.kv.ServerKind;
 import java.time.Duration;
 import java.util.List;
 
@@ -54,20 +51,5 @@ record WatchPlan(int rounds, List<Integer> watches, int leases, Duration warmUp,
     /** Renewals of leases. */
     static Case keepAlives() {
         return new Case("lease keep-alives", CLIENTS);
-    }
-
-    /** The targets of this project's server. */
-    List<ComparisonTarget> targets() {
-        return List.of(
-                target("events, throughput", events(watches.getLast()), Metric.THROUGHPUT, 2),
-                target("events, CPU", events(watches.getLast()), Metric.CPU, 0.5),
-                target("grants, throughput", grants(), Metric.THROUGHPUT, 2),
-                target("grants, CPU", grants(), Metric.CPU, 0.5),
-                target("keep-alives, throughput", keepAlives(), Metric.THROUGHPUT, 2),
-                target("keep-alives, CPU", keepAlives(), Metric.CPU, 0.5));
-    }
-
-    private static ComparisonTarget target(String what, Case of, Metric metric, double bound) {
-        return new ComparisonTarget(what, of, metric, ServerKind.ETCD.title(), bound);
     }
 }

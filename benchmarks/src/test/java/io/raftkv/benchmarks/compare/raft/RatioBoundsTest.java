@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.raftkv.benchmarks.compare.Case;
-import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Measurement;
 import io.raftkv.benchmarks.compare.ProcessUse;
 import io.raftkv.benchmarks.compare.Sample;
@@ -31,7 +30,7 @@ class RatioBoundsTest {
     @Test
     void boundsInTheProjectsFileAreThoseOfThroughputAndOfLatency() throws IOException {
         assertThat(RatioBounds.read(RatioBounds.file()).bounds())
-                .extracting(ComparisonTarget::what, bound -> bound.of().concurrency())
+                .extracting(RatioBounds.Bound::what, bound -> bound.of().concurrency())
                 .containsExactlyInAnyOrder(
                         tuple("latency p50, 256 B", 1),
                         tuple("throughput, 256 B", 64),
