@@ -110,6 +110,14 @@
                       failifexecutionfails="false" logError="false">
                   <arg line="--git-dir=.git describe --always --dirty --abbrev=12 --exclude=*"/>
                 </exec>
+                <exec executable="git" dir="${project.basedir}/.." outputproperty="raftkv.commit.count" errorproperty="raftkv.commit.error"
+                      failifexecutionfails="false" logError="false">
+                  <arg line="--git-dir=.git rev-list --count HEAD"/>
+                </exec>
+                <exec executable="git" dir="${project.basedir}/.." outputproperty="raftkv.commit.shallow" errorproperty="raftkv.commit.error"
+                      failifexecutionfails="false" logError="false">
+                  <arg line="--git-dir=.git rev-parse --is-shallow-repository"/>
+                </exec>
               </target>
             </configuration>
           </execution>

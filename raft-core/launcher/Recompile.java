@@ -386,17 +386,25 @@ final class Recompile {
                         .matches(name));
     }
 
-    /** Of the values that Maven has filled in, only the commit can change while the poms stay the same. */
+    /** Of the values that Maven has filled in, only those from git can change while the poms stay the same. */
     private byte[] filter(Path template, Path filled) throws Exception {
         requireUnchanged(template);
+        var ofGit = Map.of(
+                "${raftkv.commit}", "git describe --always --dirty --abbrev=12 --exclude=*",
+                "${raftkv.commit.count}", "git rev-list --count HEAD",
+                "${raftkv.commit.shallow}", "git rev-parse --is-shallow-repository");
         String[] lines = Files.readString(filled).split("\n", -1);
         String[] templates = Files.readString(template).split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
-            if (templates[i].contains("${raftkv.commit}") && Files.exists(root.resolve(".git"))) {
-                var git = new ProcessBuilder("git", "describe", "--always", "--dirty", "--abbrev=12", "--exclude=*");
-                byte[] commit =
-                        git.directory(root.toFile()).start().getInputStream().readAllBytes();
-                lines[i] = templates[i].replace("${raftkv.commit}", new String(commit, UTF_8).strip());
+            for (var value : ofGit.entrySet()) {
+                if (templates[i].contains(value.getKey()) && Files.exists(root.resolve(".git"))) {
+                    var git = new ProcessBuilder(value.getValue().split(" "));
+                    byte[] printed = git.directory(root.toFile())
+                            .start()
+                            .getInputStream()
+                            .readAllBytes();
+                    lines[i] = templates[i].replace(value.getKey(), new String(printed, UTF_8).strip());
+                }
             }
         }
         return String.join("\n", lines).getBytes(UTF_8);
@@ -415,7 +423,8 @@ final class Recompile {
     // Files, jars and poms.
 
     private Path source(String unit) {
-        var places = sourceRoots.stream().map(top -> top.resolve(unit + ".java")).toList();
+        var places =
+                sourceRoots.stream().map(top -> top.resolve(unit + ".java")).toList();
         return places.stream().filter(Files::exists).findFirst().orElse(places.getFirst());
     }
 

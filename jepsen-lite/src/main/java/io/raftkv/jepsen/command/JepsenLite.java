@@ -131,7 +131,9 @@ public final class JepsenLite {
         public String[] getVersion() {
             String version = JepsenLite.class.getPackage().getImplementationVersion();
             return new String[] {
-                "jepsen-lite " + (version == null ? "(not from a jar)" : version), "commit " + Commit.id()
+                "jepsen-lite " + (version == null ? "(not from a jar)" : version),
+                "commit " + Commit.id(),
+                "build " + Commit.buildNumber()
             };
         }
     }

@@ -15,6 +15,15 @@ public final class Commit {
      * unknown} for a build without the project's history.
      */
     public static String id() {
+        return parse(property("commit"));
+    }
+
+    /** The number of commits up to this one, which orders the builds; or {@code unknown} without the whole history. */
+    public static String buildNumber() {
+        return property("shallow").equals("false") && property("count").matches("\\d+") ? property("count") : UNKNOWN;
+    }
+
+    private static String property(String name) {
         var properties = new Properties();
         try (var resource = Commit.class.getResourceAsStream("commit.properties")) {
             if (resource == null) {
@@ -24,7 +33,7 @@ public final class Commit {
         } catch (IOException unreadable) {
             return UNKNOWN;
         }
-        return parse(properties.getProperty("commit", ""));
+        return properties.getProperty(name, "");
     }
 
     /** The commit id in the text, or {@code UNKNOWN}. A build without git leaves the text empty or keeps its placeholder. */

@@ -226,7 +226,11 @@ public final class Kvctl {
         @Override
         public String[] getVersion() {
             String version = Kvctl.class.getPackage().getImplementationVersion();
-            return new String[] {"kvctl " + (version == null ? "(not from a jar)" : version), "commit " + Commit.id()};
+            return new String[] {
+                "kvctl " + (version == null ? "(not from a jar)" : version),
+                "commit " + Commit.id(),
+                "build " + Commit.buildNumber()
+            };
         }
     }
 }

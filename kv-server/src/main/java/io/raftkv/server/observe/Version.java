@@ -30,6 +30,8 @@ public final class Version implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        return new String[] {"raft-kv " + own() + ", etcd API " + API, "commit " + Commit.id()};
+        return new String[] {
+            "raft-kv " + own() + ", etcd API " + API, "commit " + Commit.id(), "build " + Commit.buildNumber()
+        };
     }
 }

@@ -338,7 +338,8 @@ class ServerCommandTest {
                 .isEmpty();
         assertThat(printed.toString())
                 .contains("--initial-cluster")
-                .containsPattern("raft-kv \\d+\\.\\d+.*API 3\\.7\\.0\ncommit (unknown|[0-9a-f]{12}(-dirty)?)\n");
+                .containsPattern(
+                        "raft-kv \\d+\\.\\d+.*API 3\\.7\\.0\ncommit (unknown|[0-9a-f]{12}(-dirty)?)\nbuild (unknown|\\d+)\n");
     }
 
     @ParameterizedTest
