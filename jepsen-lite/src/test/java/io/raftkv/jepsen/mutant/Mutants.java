@@ -30,8 +30,8 @@ final class Mutants {
                     "new StoreState(revision, Math.max(compactedRevision, revision / 10 * 10), appliedIndex, written)"),
             ofServer(
                     "state.MvccStore",
-                    "compaction.compactTo(next.compactedRevision());",
-                    "compaction.compactTo(next.compactedRevision()); while (compaction.step()) {}"));
+                    "compaction.committed(before, next);",
+                    "compaction.committed(before, next); while (compaction.step()) {}"));
 
     private static final String LOSES_LEADER =
             "fail(lost, new RaftException.OutcomeUnknown(\"the leader was lost before it answered the proposal\"));";
