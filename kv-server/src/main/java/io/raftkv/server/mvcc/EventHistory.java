@@ -87,7 +87,7 @@ public final class EventHistory implements AutoCloseable {
                 if (wanted.isWanted().test(new PastEvent(this, withoutValue))) {
                     var version = withValue == null ? stored(opened, record) : withValue;
                     events.add(new PastEvent(this, version));
-                    bytes += EVENT_BYTES + 2L * version.key().length + version.stored().length;
+                    bytes += EVENT_BYTES + 2L * version.key().length + version.storedBytes();
                 }
                 if (bytes > wanted.maxBytes()) {
                     events.removeIf(each -> each.revision() == main);

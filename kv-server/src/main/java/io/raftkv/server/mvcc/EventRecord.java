@@ -29,7 +29,7 @@ public final class EventRecord {
 
     private static byte[] encode(StoredVersion version) {
         byte[] key = version.key();
-        int keyAt = version.stored().length;
+        int keyAt = version.storedBytes();
         byte[] record = Arrays.copyOf(version.stored(), keyAt + key.length + TRAILER_BYTES);
         System.arraycopy(key, 0, record, keyAt, key.length);
         BigEndian.putInt(record, keyAt + key.length, key.length);
@@ -44,7 +44,7 @@ public final class EventRecord {
         }
         int keyEnd = record.length - TRAILER_BYTES;
         int keyAt = keyEnd - BigEndian.getInt(record, keyEnd);
-        return new StoredVersion(Arrays.copyOfRange(record, keyAt, keyEnd), Arrays.copyOf(record, keyAt));
+        return new StoredVersion(Arrays.copyOfRange(record, keyAt, keyEnd), record, keyAt);
     }
 
     /** The version in the record that a version with a separate value refers to. */

@@ -59,7 +59,7 @@ public final class PastEvent {
             full = previous == null
                     ? plain
                     : plain.toBuilder().setPrevKv(previous.toKeyValue()).build();
-            eventWithPrevious = previous == null || previous.stored().length <= MAX_KEPT_BYTES ? full : null;
+            eventWithPrevious = previous == null || previous.storedBytes() <= MAX_KEPT_BYTES ? full : null;
         }
         return full;
     }

@@ -16,10 +16,11 @@ import java.util.Arrays;
  * of the value (4 bytes) takes the place of the value.
  *
  * @param key its {@link VersionKey}
- * @param stored its stored value
+ * @param stored begins with its stored value. Only a version that was read from an {@link EventRecord} has more bytes there
+ * @param storedBytes the length of that value
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record StoredVersion(byte[] key, byte[] stored) {
+public record StoredVersion(byte[] key, byte[] stored, int storedBytes) {
     private static final int VERSION_AT = Long.BYTES;
     private static final int LEASE_AT = 2 * Long.BYTES;
     private static final int VALUE_AT = 3 * Long.BYTES;
@@ -29,6 +30,11 @@ public record StoredVersion(byte[] key, byte[] stored) {
 
     /** The stored value of a tombstone. */
     public static final byte[] TOMBSTONE = {};
+
+    /** A version whose stored value is the whole array. */
+    public StoredVersion(byte[] key, byte[] stored) {
+        this(key, stored, stored.length);
+    }
 
     /** The stored value of a put. */
     public static byte[] encode(long createRevision, long version, long lease, ByteString value) {
@@ -50,7 +56,7 @@ public record StoredVersion(byte[] key, byte[] stored) {
 
     /** Whether the value must be read with {@link #withValue} before it is used. */
     public boolean isSeparate() {
-        return stored.length == VALUE_AT + Integer.BYTES && stored[0] < 0;
+        return storedBytes == VALUE_AT + Integer.BYTES && stored[0] < 0;
     }
 
     /** The same version with its value, from the view in which it was found. */
@@ -62,12 +68,12 @@ public record StoredVersion(byte[] key, byte[] stored) {
 
     /** The size of the value, even if it is separate; 0 for a tombstone. */
     public int valueBytes() {
-        return isSeparate() ? BigEndian.getInt(stored, VALUE_AT) : Math.max(0, stored.length - VALUE_AT);
+        return isSeparate() ? BigEndian.getInt(stored, VALUE_AT) : Math.max(0, storedBytes - VALUE_AT);
     }
 
     /** The size of this version with its key and its value. */
     long sizeInBytes() {
-        return (long) key.length + (isSeparate() ? VALUE_AT + valueBytes() : stored.length);
+        return (long) key.length + (isSeparate() ? VALUE_AT + valueBytes() : storedBytes);
     }
 
     long modRevision() {
@@ -95,7 +101,7 @@ public record StoredVersion(byte[] key, byte[] stored) {
         if (isSeparate()) {
             throw new IllegalStateException("the value has not been read");
         }
-        return UnsafeByteOperations.unsafeWrap(stored, VALUE_AT, stored.length - VALUE_AT);
+        return UnsafeByteOperations.unsafeWrap(stored, VALUE_AT, storedBytes - VALUE_AT);
     }
 
     /** The same version without its value, to save memory. */
