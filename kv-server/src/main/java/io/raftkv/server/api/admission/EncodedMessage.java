@@ -46,6 +46,9 @@ public final class EncodedMessage extends FilterInputStream implements Drainable
         }
     }
 
+    /** {@link ByteString#writeTo} first copies all bytes, which for a large message costs more than to pass it on in parts. */
+    private static final int MAX_COPIED_BYTES = 32 << 10;
+
     private final ByteString encoded;
 
     private EncodedMessage(ByteString encoded) {
@@ -61,7 +64,11 @@ public final class EncodedMessage extends FilterInputStream implements Drainable
     /** Writes the entire message. Call this only if nothing was read before. */
     @Override
     public int drainTo(OutputStream target) throws IOException {
-        encoded.writeTo(target);
+        if (encoded.size() > MAX_COPIED_BYTES) {
+            in.transferTo(target);
+        } else {
+            encoded.writeTo(target);
+        }
         return encoded.size();
     }
 }
