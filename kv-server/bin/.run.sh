@@ -24,6 +24,8 @@ fi
 #                          limit an idle server to less than 200 MiB, so that three of them fit on a small machine; a young
 #                          generation of 32 MiB keeps collections rare and short under load
 #   GCTimeRatio            keeps G1 from enlarging the heap because it collects often, which cannot help a fixed young generation
+#   G1UseAdaptiveIHOP      would let old garbage nearly fill the heap before G1 looks for it. G1 then enlarges the heap for being so
+#                          full, again and again up to its limit
 #   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system; experimental in early
 #                          updates of JDK 21
 #   ExplicitGCInvokesConcurrent
@@ -61,7 +63,8 @@ raftkv_exec_with_flags() {
     set -- -XX:-AOTAdapterCaching -XX:-AOTStubCaching '-Xlog:aot*=off:stderr' "$@"
   fi
   raftkv_exec -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
-    -XX:+UseG1GC -XX:GCTimeRatio=3 -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:ReservedCodeCacheSize=64m -XX:+ExplicitGCInvokesConcurrent \
+    -XX:+UseG1GC -XX:GCTimeRatio=3 -XX:-G1UseAdaptiveIHOP -Xms64m -Xmn32m -Xmx512m -Xss1m \
+    -XX:ReservedCodeCacheSize=64m -XX:+ExplicitGCInvokesConcurrent \
     -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
     "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} \
     -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
