@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +37,9 @@ class TestedProcessTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void processInItsOwnSessionIsStillTheTestersChild() throws IOException {
-        var launch = Launch.of(List.of("cut", "-d", " ", "-f", "6", "/proc/self/stat"), Map.of());
+        assumeTrue(Shell.knows("setsid"), "needs setsid");
+        var launch = Launch.of(
+                List.of("sh", "-c", "read -r a b c d e session rest </proc/$$/stat; echo $session"), Map.of());
 
         Process process =
                 TestedProcess.start(launch.inOwnSession(), builder -> builder).process();

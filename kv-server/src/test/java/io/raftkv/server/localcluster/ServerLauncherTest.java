@@ -3,6 +3,7 @@ package io.raftkv.server.localcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
@@ -53,8 +54,11 @@ class ServerLauncherTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void serverThatSomebodyCleansUpLeadsItsOwnSession() throws IOException {
-        Path script = Files.writeString(directory.resolve("server"), "#!/bin/sh\ncut -d ' ' -f 6 /proc/$$/stat\n");
+    void serverThatSomebodyCleansUpLeadsItsOwnSession() throws Exception {
+        assumeTrue(new ProcessBuilder("sh", "-c", "command -v setsid").start().waitFor() == 0, "needs setsid");
+        Path script = Files.writeString(
+                directory.resolve("server"),
+                "#!/bin/sh\nread -r a b c d e session rest </proc/$$/stat\necho $session\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
 
         var server = new ServerLauncher(script, any -> Map.of())
