@@ -153,13 +153,17 @@ func watches(t *trial) {
 		t.Watch(ctx, key("/idle/", i), v3.WithPrefix())
 	}
 	t.settle()
-	t.each("watch, put and cancel beside them", func() {
+	cycle := func() {
 		open, cancel := context.WithCancel(ctx)
 		defer cancel()
 		events := t.Watch(open, "/busy/", v3.WithPrefix())
 		must(t.Put(ctx, "/busy/a", ""))
 		<-events
-	})
+	}
+	for range t.n / 40 { // nothing has warmed the server up yet
+		cycle()
+	}
+	t.each("watch, put and cancel beside them", cycle)
 }
 
 // quota replaces 4 MB of keys and compacts, in a quota of 16 MB.
