@@ -13,6 +13,11 @@ public record KeyCaches(
         RecentVersions recent, RangeCounts counts, KeyFilter filter, LeaseBounds leases, LongAdder largeValueBytes) {
     private static final int LARGE_VALUE_BYTES = 16 << 10;
 
+    /** For a store into which nothing has been put yet. */
+    public KeyCaches(RecentVersions recent, RangeCounts counts, KeyFilter filter, LeaseBounds leases) {
+        this(recent, counts, filter, leases, new LongAdder());
+    }
+
     void putValue(int bytes) {
         if (bytes >= LARGE_VALUE_BYTES) {
             largeValueBytes.add(bytes);

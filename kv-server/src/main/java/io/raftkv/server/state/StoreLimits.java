@@ -5,7 +5,6 @@ import io.raftkv.server.mvcc.KeyFilter;
 import io.raftkv.server.mvcc.LeaseBounds;
 import io.raftkv.server.mvcc.RangeCounts;
 import io.raftkv.server.mvcc.RecentVersions;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * How much of a store is kept in memory, and where its values are. These limits change the speed of a store, but none of its answers.
@@ -55,7 +54,6 @@ public record StoreLimits(
                 new RecentVersions(recentVersionsBytes),
                 new RangeCounts(minKeysPerRange, maxChangeBytes, revision),
                 new KeyFilter(keysReadPerStep, maxFilterBytes),
-                new LeaseBounds(),
-                new LongAdder());
+                new LeaseBounds());
     }
 }
