@@ -21,9 +21,6 @@ import java.util.function.ToDoubleFunction;
  */
 record FailoverReport(String heading, Duration electionTimeout, List<Failover> failovers, ReadBack readBack) {
 
-    /** The maximum median gap, in election timeouts. */
-    static final double MAX_GAP_IN_ELECTION_TIMEOUTS = 1.5;
-
     FailoverReport {
         failovers = List.copyOf(failovers);
     }
@@ -62,21 +59,14 @@ record FailoverReport(String heading, Duration electionTimeout, List<Failover> f
         text.append("\n| | min | median | max |\n|---|---|---|---|\n");
         distribution(text, "gap ms", values(Failover::gapMillis));
         distribution(text, "back to half the rate after ms", values(Failover::halfMillis));
-        text.append("\n| target | required | measured | |\n|---|---|---|---|\n");
-        double ratio = medianGapInElectionTimeouts();
-        row(
-                text,
-                "median gap ÷ election timeout of " + electionTimeout.toMillis() + " ms",
-                "≤ " + MAX_GAP_IN_ELECTION_TIMEOUTS,
-                ComparisonReport.number(ratio),
-                verdict(ratio <= MAX_GAP_IN_ELECTION_TIMEOUTS));
-        row(
-                text,
-                "lost of " + readBack.acknowledged() + " acknowledged writes",
-                "0",
-                Long.toString(readBack.lost()),
-                verdict(readBack.lost() == 0));
-        return text.toString();
+        return text.append("\nThe median gap is ")
+                .append(ComparisonReport.number(medianGapInElectionTimeouts()))
+                .append(" election timeouts. Of ")
+                .append(readBack.acknowledged())
+                .append(" acknowledged writes, ")
+                .append(readBack.lost())
+                .append(" were lost.\n")
+                .toString();
     }
 
     String csv() {
@@ -108,10 +98,6 @@ record FailoverReport(String heading, Duration electionTimeout, List<Failover> f
                 ComparisonReport.number(sorted[0]),
                 ComparisonReport.number(Samples.median(sorted)),
                 ComparisonReport.number(sorted[sorted.length - 1]));
-    }
-
-    private static String verdict(boolean reached) {
-        return reached ? "reached" : "not reached";
     }
 
     private static void row(StringBuilder text, String... cells) {

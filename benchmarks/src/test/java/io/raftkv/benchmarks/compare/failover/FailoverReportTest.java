@@ -19,19 +19,12 @@ class FailoverReportTest {
                 .contains("| 2 | n1 | 5000 | 3000 | 6000 |")
                 .contains("| gap ms | 1100 | 1200 | 3000 |")
                 .contains("| back to half the rate after ms | 2200 | 2400 | 6000 |")
-                .contains("| median gap ÷ election timeout of 1000 ms | ≤ 1.5 | 1.20 | reached |")
-                .contains("| lost of 12345 acknowledged writes | 0 | 0 | reached |");
+                .contains("The median gap is 1.20 election timeouts. Of 12345 acknowledged writes, 0 were lost.");
     }
 
     @Test
-    void medianAboveOneAndAHalfElectionTimeoutsMissesTheTarget() {
-        assertThat(report(new ReadBack(1, 0), 1_501).markdown()).contains("| ≤ 1.5 | 1.50 | not reached |");
-    }
-
-    @Test
-    void lostWriteMissesTheTarget() {
-        assertThat(report(new ReadBack(10, 1), 1_000).markdown())
-                .contains("| lost of 10 acknowledged writes | 0 | 1 | not reached |");
+    void lostWritesAreCounted() {
+        assertThat(report(new ReadBack(10, 1), 1_000).markdown()).contains("Of 10 acknowledged writes, 1 were lost.");
     }
 
     @Test
