@@ -190,6 +190,9 @@ public final class FailoverCommand implements Callable<Integer> {
         if (runs < 1 || clients < 1 || electionTimeoutMillis < 1 || warmUpSeconds < 0) {
             throw refused("--runs, --clients and --election-timeout must be at least 1, and --warmup at least 0");
         }
+        if (target == ServerKind.GRPC_NETTY) {
+            throw refused("--target must be raftkv or etcd");
+        }
         if (!ServerKind.present().contains(target)) {
             throw refused("--target: etcd is not on the PATH; install Debian's etcd-server (and stop its service), or a"
                     + " release of etcd");

@@ -75,7 +75,7 @@ public final class ComparedServers implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         var version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0 || version.lines().noneMatch(line -> line.startsWith(kind.title()))) {
+        if (process.waitFor() != 0 || version.lines().noneMatch(line -> line.startsWith(kind.product()))) {
             throw new IOException(program + " --version does not answer as " + kind.title() + " does");
         }
     }
@@ -93,7 +93,8 @@ public final class ComparedServers implements AutoCloseable {
      */
     public static ComparedServers start(ServerKind kind, int size, List<String> moreFlags)
             throws IOException, InterruptedException {
-        var servers = new ComparedServers(List.of(kind.program().toString()), "", size, moreFlags).startAll();
+        var servers =
+                new ComparedServers(List.of(kind.program().toString()), kind.javaOptions(), size, moreFlags).startAll();
         try {
             servers.awaitPut();
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -127,7 +128,8 @@ public final class ComparedServers implements AutoCloseable {
     /** Starts servers with this round trip between any two, and does not wait for them. One more can {@link #join}. */
     public static ComparedServers startApart(ServerKind kind, int voters, Duration roundTrip, List<String> moreFlags)
             throws IOException {
-        var servers = new ComparedServers(List.of(kind.program().toString()), "", voters + 1, moreFlags);
+        var servers =
+                new ComparedServers(List.of(kind.program().toString()), kind.javaOptions(), voters + 1, moreFlags);
         var wire = new Wire();
         wire.setConditions(LinkConditions.GOOD.withDelays(roundTrip.dividedBy(2), roundTrip.dividedBy(2)));
         var proxy = new Proxy();

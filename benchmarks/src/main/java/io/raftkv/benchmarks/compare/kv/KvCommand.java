@@ -28,6 +28,9 @@ public final class KvCommand implements Callable<Integer> {
     @Option(names = "--only-go", description = "only the rows with etcd's load generator, in half the time")
     private boolean onlyGo;
 
+    @Option(names = "--http2", description = "compare with this server on grpc-netty, instead of etcd")
+    private boolean comparesHttp2;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         var goClients = EtcdBenchmark.installed();
@@ -36,8 +39,8 @@ public final class KvCommand implements Callable<Integer> {
                     "compare: --only-go needs benchmark on the PATH; build tools/benchmark of etcd's sources");
             return ExitCode.USAGE;
         }
-        var kinds = ServerKind.present();
-        if (!kinds.contains(ServerKind.ETCD)) {
+        var kinds = comparesHttp2 ? ServerKind.bothHttp2() : ServerKind.present();
+        if (kinds.size() == 1) {
             System.err.println("compare: etcd is not on the PATH, measuring only raft-kv; to compare,"
                     + " install Debian's etcd-server (and stop its service), or a release of etcd");
         }

@@ -14,7 +14,9 @@ public enum ServerKind {
     /** This project's server. */
     RAFTKV("raft-kv"),
     /** The peer. */
-    ETCD("etcd");
+    ETCD("etcd"),
+    /** This project's server with gRPC's own implementation of HTTP/2, which shows what ours saves. */
+    GRPC_NETTY("raft-kv on grpc-netty");
 
     private final String title;
 
@@ -29,7 +31,12 @@ public enum ServerKind {
 
     /** This project's server, and etcd if it is on the {@code PATH}. */
     public static Set<ServerKind> present() {
-        return Surroundings.onPath("etcd").isEmpty() ? EnumSet.of(RAFTKV) : EnumSet.allOf(ServerKind.class);
+        return Surroundings.onPath("etcd").isEmpty() ? EnumSet.of(RAFTKV) : EnumSet.of(RAFTKV, ETCD);
+    }
+
+    /** This project's server with each implementation of HTTP/2. */
+    public static Set<ServerKind> bothHttp2() {
+        return EnumSet.of(RAFTKV, GRPC_NETTY);
     }
 
     /** The names and versions of several kinds, for the heading of a table. */
@@ -54,8 +61,18 @@ public enum ServerKind {
     /** The executable of this kind, which must be {@link #present}. */
     public Path program() {
         return switch (this) {
-            case RAFTKV -> Surroundings.root().resolve("kv-server/bin/kv-server");
+            case RAFTKV, GRPC_NETTY -> Surroundings.root().resolve("kv-server/bin/kv-server");
             case ETCD -> Surroundings.onPath("etcd").orElseThrow();
         };
+    }
+
+    /** What this kind adds to {@code RAFTKV_JAVA_OPTS}. */
+    String javaOptions() {
+        return this == GRPC_NETTY ? "-Draftkv.http2=grpc-netty" : "";
+    }
+
+    /** What the output of {@code --version} begins with. */
+    String product() {
+        return this == GRPC_NETTY ? RAFTKV.title : title;
     }
 }

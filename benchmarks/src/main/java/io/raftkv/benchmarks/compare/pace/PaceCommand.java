@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code benchmarks/bin/compare pace}. */
 @Command(
@@ -31,9 +32,12 @@ public final class PaceCommand implements Callable<Integer> {
     @Mixin
     private final ComparisonOptions options = new ComparisonOptions();
 
+    @Option(names = "--http2", description = "compare with this server on grpc-netty, instead of etcd")
+    private boolean comparesHttp2;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var kinds = ServerKind.present();
+        var kinds = comparesHttp2 ? ServerKind.bothHttp2() : ServerKind.present();
         var plan = options.plan(PacePlan.quick(), PacePlan.full(), PacePlan::rounds);
         warmUpTheGenerator();
         var rounds = new ServerRounds(kinds, plan.rounds(), CONCURRENCY);
