@@ -11,9 +11,22 @@ updates:
         exclude-patterns: ["org.rocksdb:*"]
         update-types: [minor, patch]
     ignore:
-      # Later versions need Maven 3.9.
+      # Later versions of these plugins need Maven 3.9.
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         update-types: ["version-update:semver-major"]
+      - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
+        versions: [">= 3.8"]
+      - dependency-name: org.apache.maven.plugins:maven-source-plugin
+        versions: [">= 3.5"]
+      - dependency-name: org.apache.maven.plugins:maven-surefire-plugin
+        versions: [">= 3.7"]
+      - dependency-name: org.apache.maven.plugins:maven-failsafe-plugin
+        versions: [">= 3.7"]
+      - dependency-name: org.codehaus.mojo:*
+        update-types: ["version-update:semver-minor", "version-update:semver-major"]
+      # Later versions have a clause that restricts their use, and print it into the output of the tests.
+      - dependency-name: net.jqwik:*
+        versions: [">= 1.10"]
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/tools, /jepsen-lite]
     schedule:

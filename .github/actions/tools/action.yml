@@ -4,14 +4,14 @@ description: Installs fixed versions of the programs that the tests run, which t
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       with:
         go-version: "1.26"
         cache: false
-    - uses: actions/setup-node@v6
+    - uses: actions/setup-node@v7
       with:
-        node-version: 20
-    - uses: azure/setup-helm@v4
+        node-version: 24
+    - uses: azure/setup-helm@v5
       with:
         version: v3.19.0
     - shell: bash

@@ -9,7 +9,7 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: { go-version: stable }
       - run: go build -o my-node .
       - uses: OWNER/raft-kv/jepsen-lite@v0.1.0-SNAPSHOT
