@@ -8,6 +8,15 @@ as_root() {
     if [[ $(id -u) -eq 0 ]]; then "$@"; else sudo -n "$@"; fi
 }
 
+# Runs a command as root with this user's programs and the JDK in `jdk`, and gives the files that it leaves to this user.
+# sudo-rs has no -E, so the variables are named.
+with_root() { # [NAME=VALUE...] COMMAND...
+    local status=0
+    as_root env "PATH=$PATH" "JAVA_HOME=${jdk:?}" "LC_ALL=${LC_ALL:-}" "$@" || status=$?
+    [[ $(id -u) -eq 0 ]] || as_root chown -R --from=0 "$(id -u):$(id -g)" . "$HOME/.m2/repository"
+    return "$status"
+}
+
 # Installs Debian packages. etcd-server is only unpacked: its installation would start a service on port 2379, which our
 # servers use, now and at each boot.
 install_packages() {
@@ -22,4 +31,28 @@ install_packages() {
         fi
     done
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-upgrade "${others[@]}"
+}
+
+# Installs the packages whose programs are missing.
+need() { # PROGRAM:PACKAGE...
+    local pair missing=()
+    for pair; do
+        PATH=$PATH:/usr/sbin command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
+    done
+    if ((${#missing[@]})) && ! install_packages "${missing[@]}"; then
+        echo "missing, and could not be installed: ${missing[*]}. Outside CI, tests that need them are skipped." >&2
+        [[ ${CI:-} != true ]] || exit 1
+    fi
+}
+
+need_test_programs() {
+    local programs=(
+        etcdctl:etcd-client etcd:etcd-server
+        npm:nodejs npm:npm                            # etcd's client for Node; Debian's npm conflicts with Node from elsewhere
+        faketime:faketime ip:iproute2 nft:nftables    # clocks and links
+        mkfs.ext4:e2fsprogs perl:perl-base            # disks that lose power; Perl makes the system calls that Java 21 cannot
+        busybox:busybox                               # the launchers run under it, too
+        gcc:gcc gcc:libc6-dev                         # virtual time for real servers
+    )
+    need "${programs[@]}"
 }

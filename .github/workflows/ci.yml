@@ -39,6 +39,25 @@ jobs:
             **/target/surefire-reports
             **/target/failsafe-reports
 
+  # The tester's action on a real runner, which .ci/action/run only imitates.
+  action:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: ./.github/actions/tools
+      - run: mvn -B package -Dmaven.test.skip=true && .ci/downloads target/release --tester
+      - uses: ./jepsen-lite
+        with:
+          system: jepsen-lite/examples/systems/etcd/system.yaml
+          version: 0.1.0-SNAPSHOT
+          release: file://${{ github.workspace }}/target/release
+
   macos:
     runs-on: macos-15
     timeout-minutes: 45
