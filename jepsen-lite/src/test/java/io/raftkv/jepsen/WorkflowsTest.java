@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,5 +22,15 @@ class WorkflowsTest {
                     .allSatisfy(
                             file -> assertThat(file).content().doesNotContainPattern("[-@:]latest|\\$CONDA|sudo -E"));
         }
+    }
+
+    @Test
+    void theNightlyWorkflowRunsEveryJobOfTheScript() throws IOException {
+        var jobs = Pattern.compile("(?m)^all=\\((.+)\\)$").matcher(Files.readString(Path.of("../.ci/nightly")));
+
+        assertThat(jobs.find()).isTrue();
+        assertThat(Path.of("../.github/workflows/nightly.yml"))
+                .content()
+                .contains("job: [" + jobs.group(1).replace(" ", ", ") + "]");
     }
 }

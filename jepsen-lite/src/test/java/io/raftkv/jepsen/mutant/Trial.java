@@ -19,7 +19,7 @@ public record Trial(String workload, String faults, int nodes, int seconds) {
 
     private static final String LENGTH = "raftkv.jepsen.trial-seconds";
 
-    /** Whether the length of the runs was chosen, as the nightly workflow does. */
+    /** Whether the length of the runs was chosen, as {@code .ci/nightly} does. */
     static final boolean AT_NIGHT = System.getProperty(LENGTH) != null;
 
     /** Enough for most mistakes. */
