@@ -5,7 +5,7 @@
  *
  * <p>Netty parses frames and decodes headers. This package replaces what grpc-netty puts on top of that: it writes all
  * frames of a batch into one buffer, wakes an event loop once for all of them, and needs no promise or task for a message.
- * That saves a quarter or more of a busy server's CPU time.
+ * {@code benchmarks/docs/server.md} shows how much CPU time that saves.
  * {@code -Draftkv.http2=grpc-netty} switches back to grpc-netty; see {@link io.raftkv.raft.http2.Http2}.
  *
  * <p>Reading order: {@code Stream} and {@code GrpcConnection}, which both sides share; {@link
