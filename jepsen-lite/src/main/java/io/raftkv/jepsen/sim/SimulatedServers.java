@@ -32,6 +32,7 @@ import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.GrpcStore;
 import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.jepsen.workload.LibraryStore;
+import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.StoreDifference;
@@ -102,6 +103,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private final SimulatedCluster<KvResult> cluster;
     private final BackgroundLoad load;
     private final ServiceFaults faults;
+    private final RemovedServers removals;
     private final Map<Long, MemoryStore> memories = new HashMap<>();
     private final Map<Long, MvccStore> stores = new HashMap<>();
     private final Map<Long, DefragmentedStateMachine> stateMachines = new HashMap<>();
@@ -128,6 +130,7 @@ public final class SimulatedServers implements Servers<Attempt> {
 
         this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::stateMachineOf, this::configure);
         cluster.network().useCodec();
+        this.removals = new RemovedServers(cluster);
         this.load = new BackgroundLoad(simulation, this);
         this.faults = new ServiceFaults(simulation, this, load);
     }
@@ -239,7 +242,16 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     @Override
+    public Optional<Fault> accept(Fault fault) {
+        removals.notice(fault);
+        return Optional.of(fault);
+    }
+
+    @Override
     public CompletableFuture<Answer> ask(long server, Attempt attempt) {
+        if (!isHealed && removals.hasExited(server)) {
+            return CompletableFuture.failedFuture(new NotDoneException("S" + server + " was removed, and has exited"));
+        }
         return attempt.action().apply(build.frontEnd(grpcStore(server, UnaryOperator.identity()), storeOf(server)));
     }
 

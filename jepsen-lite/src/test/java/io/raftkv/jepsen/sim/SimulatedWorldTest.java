@@ -81,6 +81,16 @@ class SimulatedWorldTest {
                 .isTrue();
     }
 
+    @Test
+    void removedServerDoesNotLeaveTheOutcomesOfItsClientsUnknown() {
+        var removal = Schedule.parse("1000ms membership start membership remove S3");
+        var spec = TestSpec.of("store", "none", 1).time(Duration.ofSeconds(10));
+
+        assertThat(SimulatedWorld.run(spec, removal, Build.CORRECT).history().events())
+                .filteredOn(event -> String.valueOf(event.error()).contains("server stopped"))
+                .hasSizeLessThan(10);
+    }
+
     /** A client has stopped waiting for an addition that is still in transit after the other members have been read. */
     @Test
     void requestAfterTheFinalReadsIsNotReportedAsADifferenceBetweenStores() {
