@@ -136,16 +136,14 @@ final class Mutants {
                     .foundBy(2),
             // The store.
             Mutant.of(
-                            "a crash after installing a snapshot leaves old keys in the store (snapshot swap not"
-                                    + " atomic)",
-                            Trial.of("set", "killed-after-snapshot.txt"),
-                            10,
-                            ofServer(
-                                    "store.memory.MemoryStore",
-                                    "check.accept(new MemoryView(contents));\n        flushed = contents;",
-                                    "check.accept(new MemoryView(contents)); flushed = contents.with(Space.KEYS,"
-                                            + " flushed.keys());"))
-                    .foundBy(2),
+                    "a crash after installing a snapshot leaves old keys in the store (snapshot swap not" + " atomic)",
+                    Trial.of("set", "killed-after-snapshot.txt"),
+                    10,
+                    ofServer(
+                            "store.memory.MemoryStore",
+                            "check.accept(new MemoryView(contents));\n        flushed = contents;",
+                            "check.accept(new MemoryView(contents)); flushed = contents.with(Space.KEYS,"
+                                    + " flushed.keys());")),
             Mutant.of(
                     "a delete that finds no key creates a revision (revision gap)",
                     Trial.of("store", "none"),
@@ -256,10 +254,10 @@ final class Mutants {
                                     + " : clock.now() + lease.secondsLeft() * NANOS_PER_SECOND);")),
             Mutant.of(
                             "a leader whose proposal to end leases was lost proposes no other (lease never ends)",
-                            Trial.of("lease", "primaries"),
+                            Trial.of("lease", "primaries+transfer-leader").seconds(40),
                             5,
                             ofServer("lease.Lessor", "isProposing = false;", "isProposing = failure != null;"))
-                    .foundBy(6),
+                    .foundBy(2),
             Mutant.of(
                     "a lease that expires leaves its keys behind",
                     Trial.of("lease", "none").seconds(10),
