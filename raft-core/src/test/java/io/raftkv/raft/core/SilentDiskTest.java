@@ -46,6 +46,19 @@ class SilentDiskTest {
         assertThat(leader.raft().isLeader()).isFalse();
     }
 
+    @Test
+    void termsUpToTheLastCommitDoNotExtendTheWaitOfANewLeader() {
+        var leader = Solo.follower(2, 5);
+        leader.compact(1);
+        leader.winElection(3);
+
+        leader.pass(Duration.ofMillis(2_999));
+        assertThat(leader.raft().isLeader()).isTrue();
+
+        leader.pass(Duration.ofMillis(1));
+        assertThat(leader.raft().isLeader()).isFalse();
+    }
+
     private static Solo withCommandAtServer2After(long millis) {
         var leader = Solo.leader();
         leader.pass(Duration.ofMillis(millis));

@@ -44,18 +44,23 @@ final class Solo {
     static Solo leader(int size, UnaryOperator<RaftConfig> adjust, long... terms) {
         var solo = new Solo(size, adjust, PersistentState.EMPTY);
         solo.takeEntries(terms);
-        solo.pass(ELECTION_TIMEOUT.multipliedBy(3));
-        long term = solo.raft.currentTerm();
+        solo.winElection(size);
+        return solo;
+    }
+
+    /** The election timeout passes, and all {@code size} servers vote for this one. */
+    void winElection(int size) {
+        pass(ELECTION_TIMEOUT.multipliedBy(3));
+        long term = raft.currentTerm();
         for (long voter = 1; voter <= size; voter++) {
-            solo.receive(new PreVoteResponse(voter, 1, term, true));
+            receive(new PreVoteResponse(voter, 1, term, true));
         }
         for (long voter = 1; voter <= size; voter++) {
-            solo.receive(new RequestVoteResponse(voter, 1, term + 1, true));
+            receive(new RequestVoteResponse(voter, 1, term + 1, true));
         }
-        if (!solo.raft.isLeader()) {
+        if (!raft.isLeader()) {
             throw new AssertionError("not elected");
         }
-        return solo;
     }
 
     private void takeEntries(long... terms) {
