@@ -2,6 +2,7 @@
 """txn-list-append, strictly serializable: a log of transactions in lin-kv, which every node applies in order.
 
 A transaction takes the first free position in the log, so it is ordered after all transactions that have finished.
+One that only reads needs no position: it is enough that the node has applied the log up to a free one.
 """
 
 from node import Node, Store
@@ -37,9 +38,14 @@ async def txn(src, body):
     entry = {"id": f"{src}/{body['msg_id']}", "txn": body["txn"]}
     results[entry["id"]] = None
     while results[entry["id"]] is None:
+        # Reading first lets a node that is behind, as after a restart, catch up faster than the others extend the log.
         position = applied
-        created = await store.create(f"log/{position}", entry)
-        apply(position, entry if created else await store.read(f"log/{position}"))
+        if taken := await store.read(f"log/{position}"):
+            apply(position, taken)
+        elif all(kind == "r" for kind, _, _ in body["txn"]):
+            results[entry["id"]] = execute(body["txn"])
+        elif await store.create(f"log/{position}", entry):
+            apply(position, entry)
     return {"txn": results.pop(entry["id"])}
 
 
