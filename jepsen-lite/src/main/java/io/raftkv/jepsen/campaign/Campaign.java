@@ -300,7 +300,7 @@ public final class Campaign {
         String kind = first.world().needsConfirmation()
                 ? " of a " + first.world().name()
                 : realRuns == null ? "" : " with real processes";
-        tally.addIncident("seed " + result.spec().seed() + kind + ": " + first.reason());
+        tally.addIncident("seed " + result.spec().seed() + kind + ": " + first.reasonOfIncident());
         return first.result(result);
     }
 

@@ -69,6 +69,15 @@ record FinishedRun(World world, TestResult result, double seconds) {
                 .orElse("");
     }
 
+    /** Why it counts as crashed or hung. A fault without effect may be the first finding, but is never that reason. */
+    String reasonOfIncident() {
+        return doubts().stream()
+                .filter(finding -> !finding.check().equals(TEST))
+                .flatMap(finding -> finding.verdict().explanation().lines())
+                .findFirst()
+                .orElseGet(this::reason);
+    }
+
     /** Whether its checks have passed with something to check. Some of its faults may still have had no effect. */
     boolean wasChecked() {
         return hasRecovered()

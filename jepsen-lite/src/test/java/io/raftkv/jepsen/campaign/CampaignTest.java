@@ -128,6 +128,15 @@ class CampaignTest {
     }
 
     @Test
+    void theHeadlineExplainsAHangAndNotAFaultThatHasMissedInTheSameRun() throws Exception {
+        var missed = new Finding("test", new Verdict.Unknown("these faults never took effect: kill"));
+        findingsOfRun = number -> number == 1 ? List.of(missed, STUCK) : List.of(RECOVERED);
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(headline()).contains("1 crashed, hung or could not begin, first seed 1: no <server> serves");
+    }
+
+    @Test
     void aHangThatRepeatsIsAViolationAndIsShrunk() throws Exception {
         findingsOfRun = number -> List.of(STUCK);
 
