@@ -159,6 +159,10 @@ public record Checkpoint(Disk disk, long index, List<Item> items) {
             var items = new ArrayList<Item>();
             for (int left = in.readInt(); left > 0; left--) {
                 items.add(new Item(in.readUTF(), in.readLong(), in.readInt(), in.readBoolean()));
+                if (items.getLast().bytes() < 0) {
+                    throw StorageException.lostData(
+                            file.where() + " is damaged: it gives a file of the checkpoint a negative size");
+                }
             }
             return new Checkpoint(disk, index, List.copyOf(items));
         }

@@ -54,6 +54,15 @@ class DamagedBackupTest implements FuzzTarget {
         assertThat(check(backup, directory)).isFalse();
     }
 
+    @Test
+    void negativeSizeOfAFileIsRefusedWithoutABufferForItsLowerHalf(@TempDir Path directory) throws Exception {
+        byte[] backup = backupOf(new FileState(), directory);
+        int sizeAt = STATE_AT + Integer.BYTES + ITEM_COUNT_AT + Integer.BYTES + Short.BYTES; // the first path is empty
+        ByteBuffer.wrap(backup).putLong(sizeAt, Long.MIN_VALUE + (1 << 27));
+
+        assertThat(check(backup, directory)).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"../table", "db\0table"})
     void impossiblePathIsRefused(String path, @TempDir Path directory) throws Exception {
