@@ -16,6 +16,7 @@ dependencies {
     testImplementation("org.junit.jupiter:junit-jupiter")
     testImplementation("org.assertj:assertj-core:3.27.7")
     testImplementation("org.awaitility:awaitility:4.4.1")
+    testImplementation("ch.qos.logback:logback-classic:1.5.20")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }
 

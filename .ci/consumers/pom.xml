@@ -66,6 +66,12 @@
       <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>1.5.20</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -154,7 +154,7 @@ class AutomaticPlaceTest {
 
         start(second, REBUILDING, List.of(first));
 
-        awaitReason(second, "takes a majority");
+        awaitReason(second, "lost its majority for good, see kv-server/docs/recovery.md");
         assertThat(servers.dataDir(second).resolve("member")).doesNotExist();
     }
 
