@@ -17,15 +17,14 @@ with_root() { # [NAME=VALUE...] COMMAND...
     return "$status"
 }
 
-# Installs Debian packages. etcd-server is only unpacked: its installation would start a service on port 2379, which our
-# servers use, now and at each boot.
+# Installs Debian packages. etcd-server and Prometheus are only unpacked: their installation would start a service now and at each
+# boot, and etcd's would take port 2379, which our servers use.
 install_packages() {
     command -v apt-get >/dev/null && as_root apt-get update -qq || return
     local package others=()
     for package; do
-        if [[ $package == etcd-server ]]; then
-            rm -rf "$unpacked" && mkdir -p "$unpacked" &&
-                (cd "$unpacked" && apt-get download -qq "$package" && dpkg --extract ./*.deb .) || return
+        if [[ $package == @(etcd-server|prometheus|promtool) ]]; then
+            mkdir -p "$unpacked" && (cd "$unpacked" && rm -f ./*.deb && apt-get download -qq "$package" && dpkg --extract ./*.deb .) || return
         else
             others+=("$package")
         fi
@@ -43,6 +42,12 @@ need() { # PROGRAM:PACKAGE...
         echo "missing, and could not be installed: ${missing[*]}. Outside CI, tests that need them are skipped." >&2
         [[ ${CI:-} != true ]] || exit 1
     fi
+}
+
+# Other distributions lack the keys with which a Debian system is downloaded.
+debian_keys=/usr/share/keyrings/debian-archive-keyring.gpg
+need_debian_keys() {
+    [[ -e $debian_keys ]] || install_packages debian-archive-keyring
 }
 
 need_test_programs() {

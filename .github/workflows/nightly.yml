@@ -31,12 +31,14 @@ jobs:
       - uses: ./.github/actions/tools
       # Some jobs run commands of the checkout as another user.
       - run: chmod o+x "$HOME" && .ci/nightly ${{ matrix.job }}
-      - if: failure()
+        timeout-minutes: 280 # less than the job's, so that the logs of a step that hangs are uploaded
+      - if: always()
         uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.job }}
           path: |
             target/nightly
+            **/target/*-reports
             target/coverage/html
             target/etcd/reports
             target/fuzz
@@ -44,4 +46,3 @@ jobs:
             target/releases/runs
             target/systems
             jepsen-lite/target/client-memory
-            raft-core/target/pit-reports
