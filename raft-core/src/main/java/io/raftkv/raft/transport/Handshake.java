@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Handshake(GrpcTransportConfig config, String remote, String local) {
 
+    static final String OTHER_CLUSTER = "other_cluster";
+    static final String OTHER_BOOTSTRAP = "other_bootstrap";
+
     /**
      * Why a stream is refused.
      *
@@ -44,7 +47,7 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
         }
         if (first.getClusterId() != config.clusterId()) {
             return new Refusal(
-                    "other_cluster",
+                    OTHER_CLUSTER,
                     otherCluster(remote, first.getClusterId(), config.clusterId()),
                     otherCluster(local, config.clusterId(), first.getClusterId()));
         }
@@ -111,7 +114,7 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
         String text = " comes from another bootstrap of cluster " + hex(config.clusterId())
                 + ", and has other data: servers that had lost theirs, or were restored again, have formed it a second time."
                 + " Find out which side has the original data, and stop the other";
-        return new Refusal("other_bootstrap", "peer " + remote + text, "peer " + local + text);
+        return new Refusal(OTHER_BOOTSTRAP, "peer " + remote + text, "peer " + local + text);
     }
 
     /** The refusal for a sender whose removal is committed. */

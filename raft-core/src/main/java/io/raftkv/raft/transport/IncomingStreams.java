@@ -63,6 +63,8 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
         this.peers = peers;
         this.receiver = receiver;
         config = context.config();
+        // An alert watches these two. Prometheus sees no increase in the first value of a series, so they begin at 0.
+        List.of(Handshake.OTHER_CLUSTER, Handshake.OTHER_BOOTSTRAP).forEach(this::refusals);
     }
 
     @Override
@@ -249,7 +251,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     /** A connection failed because the two sides could not agree on TLS. */
     void refusedTls(SocketAddress remote, String reason) {
-        countRefused("tls");
+        refusals("tls").increment();
         if (context.logLimiter().isNews(List.of(host(remote), reason))) {
             log.warn("refused a connection: TLS handshake with peer {} failed: {}", Addresses.print(remote), reason);
         }
@@ -257,19 +259,18 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     /** Counts and logs a refusal, and returns its status. */
     private Status refuse(Handshake.Refusal refusal, @Nullable SocketAddress remote) {
-        countRefused(refusal.reason());
+        refusals(refusal.reason()).increment();
         if (context.logLimiter().isNews(List.of(host(remote), refusal.there()))) {
             log.warn("refused a connection: {}", refusal.here());
         }
         return refusal.code().toStatus().withDescription(refusal.there());
     }
 
-    private void countRefused(String reason) {
-        Counter.builder("raft.transport.refused.streams")
+    private Counter refusals(String reason) {
+        return Counter.builder("raft.transport.refused.streams")
                 .description("Refused streams, by reason")
                 .tag("reason", reason)
-                .register(context.registry())
-                .increment();
+                .register(context.registry());
     }
 
     /** Identifies a sender in the log limiter. Only the host counts, because each connection has another port. */

@@ -27,6 +27,18 @@ class RefusedPeersTest {
     }
 
     @Test
+    void theCountersOfTheAlertForASplitClusterExistBeforeTheFirstRefusal() {
+        var counters = servers.start(1)
+                .registry()
+                .find("raft.transport.refused.streams")
+                .counters();
+
+        assertThat(counters)
+                .extracting(counter -> counter.getId().getTag("reason"))
+                .contains("other_cluster", "other_bootstrap");
+    }
+
+    @Test
     void aServerOfAnotherClusterIsRefusedAndBothSidesSayWhyOnce() {
         var one = servers.start(1);
         var two = servers.start(2, config -> withCluster(config, 0x7c1f));
