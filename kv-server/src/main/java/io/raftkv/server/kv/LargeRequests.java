@@ -12,13 +12,13 @@ import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.OrderedStore.KeyMemory;
 import io.raftkv.server.store.ProcessLimits;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
  * Keeps requests for many keys from harming the others. A write is atomic, so every member holds all of it in memory at once. A
@@ -181,32 +181,44 @@ public final class LargeRequests {
         return hasPairs ? Math.min(weight, HEAP_BYTES / 4) : 0;
     }
 
+    // Every transaction passes through the following methods. They use loops, because streams allocate kilobytes for
+    // each.
+
     /** The keys whose values are written again, if there are several. A single value is no larger than a request. */
     private static List<ByteString> copiedKeys(List<RequestOp> branch) {
-        var keys = branch.stream()
-                .map(RequestOp::getRequestPut)
-                .filter(PutRequest::getIgnoreValue)
-                .map(PutRequest::getKey)
-                .toList();
+        var keys = new ArrayList<ByteString>();
+        for (RequestOp operation : branch) {
+            if (operation.getRequestPut().getIgnoreValue()) {
+                keys.add(operation.getRequestPut().getKey());
+            }
+        }
         return keys.size() > 1 ? keys : List.of();
     }
 
     private static List<Interval> deletedRanges(List<RequestOp> branch) {
-        return branch.stream()
-                .map(RequestOp::getRequestDeleteRange)
-                .filter(deletion -> !deletion.getRangeEnd().isEmpty())
-                .map(deletion -> new Interval(deletion.getKey(), deletion.getRangeEnd()))
-                .toList();
+        var ranges = new ArrayList<Interval>();
+        for (RequestOp operation : branch) {
+            var deletion = operation.getRequestDeleteRange();
+            if (!deletion.getRangeEnd().isEmpty()) {
+                ranges.add(new Interval(deletion.getKey(), deletion.getRangeEnd()));
+            }
+        }
+        return ranges;
     }
 
     private static List<PutRequest> puts(InternalRequest request) {
-        return request.hasPut()
-                ? List.of(request.getPut())
-                : branches(request).stream()
-                        .flatMap(List::stream)
-                        .filter(RequestOp::hasRequestPut)
-                        .map(RequestOp::getRequestPut)
-                        .toList();
+        if (request.hasPut()) {
+            return List.of(request.getPut());
+        }
+        var puts = new ArrayList<PutRequest>();
+        for (List<RequestOp> branch : branches(request)) {
+            for (RequestOp operation : branch) {
+                if (operation.hasRequestPut()) {
+                    puts.add(operation.getRequestPut());
+                }
+            }
+        }
+        return puts;
     }
 
     /** The operations of a deletion, or of each branch of a Txn. A nested Txn contributes both of its branches. */
@@ -217,16 +229,20 @@ public final class LargeRequests {
                     .build()));
         }
         return List.of(
-                flattened(request.getTxn().getSuccessList()).toList(),
-                flattened(request.getTxn().getFailureList()).toList());
+                flattened(request.getTxn().getSuccessList()),
+                flattened(request.getTxn().getFailureList()));
     }
 
-    private static Stream<RequestOp> flattened(List<RequestOp> operations) {
-        return operations.stream()
-                .flatMap(operation -> operation.hasRequestTxn()
-                        ? Stream.concat(
-                                flattened(operation.getRequestTxn().getSuccessList()),
-                                flattened(operation.getRequestTxn().getFailureList()))
-                        : Stream.of(operation));
+    private static List<RequestOp> flattened(List<RequestOp> operations) {
+        var all = new ArrayList<RequestOp>(operations.size());
+        for (RequestOp operation : operations) {
+            if (operation.hasRequestTxn()) {
+                all.addAll(flattened(operation.getRequestTxn().getSuccessList()));
+                all.addAll(flattened(operation.getRequestTxn().getFailureList()));
+            } else {
+                all.add(operation);
+            }
+        }
+        return all;
     }
 }
