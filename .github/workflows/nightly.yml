@@ -23,6 +23,17 @@ jobs:
         with:
           # Earlier releases are built from the history.
           fetch-depth: 0
+      - if: matrix.job == 'platforms'
+        id: newest
+        run: |
+          version=$(curl -fsS https://api.adoptium.net/v3/info/available_releases | jq -e .most_recent_feature_release)
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+      - if: matrix.job == 'platforms'
+        id: newest-jdk
+        uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: ${{ steps.newest.outputs.version }}
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
@@ -32,6 +43,8 @@ jobs:
       # Some jobs run commands of the checkout as another user.
       - run: chmod o+x "$HOME" && .ci/nightly ${{ matrix.job }}
         timeout-minutes: 280 # less than the job's, so that the logs of a step that hangs are uploaded
+        env:
+          NEWEST_JDK: ${{ steps.newest-jdk.outputs.path }}
       - if: always()
         uses: actions/upload-artifact@v7
         with:

@@ -25,7 +25,7 @@ class ManualIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final List<String> MODULES =
             List.of("raft-core", "kv-server", "kv-client", "jepsen-lite", "benchmarks");
-    private static final Pattern SCRIPT = Pattern.compile("(?:[a-z-]+/bin|\\.ci)/[a-z/-]*[a-z]");
+    private static final Pattern SCRIPT = Pattern.compile("(?:[a-z-]+/bin|\\.ci)/[a-z0-9/-]*[a-z0-9]");
     private static final Pattern LESSON = Pattern.compile("(?m)^raft-core/bin/explorer ([a-z][a-z0-9-]*)");
 
     /** Such as {@code kv-server/docs/a.md#b}, {@code docs/a.md}, {@code a.md#b} or {@code 'Heading' in docs/a.md}. */
