@@ -72,6 +72,13 @@
       <version>1.5.20</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Or a framework's BOM would choose another version than that of logback-classic. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-core</artifactId>
+      <version>1.5.20</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
