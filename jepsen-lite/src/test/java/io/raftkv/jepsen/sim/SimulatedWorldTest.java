@@ -83,11 +83,13 @@ class SimulatedWorldTest {
 
     @Test
     void removedServerDoesNotLeaveTheOutcomesOfItsClientsUnknown() {
-        var removal = Schedule.parse("1000ms membership start membership remove S3");
+        var removal = Schedule.parse("3000ms membership start membership remove S3");
         var spec = TestSpec.of("store", "none", 1).time(Duration.ofSeconds(10));
 
         assertThat(SimulatedWorld.run(spec, removal, Build.CORRECT).history().events())
-                .filteredOn(event -> String.valueOf(event.error()).contains("server stopped"))
+                .map(event -> String.valueOf(event.error()))
+                .anyMatch(error -> error.contains("S3 was removed"))
+                .filteredOn(error -> error.contains("server stopped"))
                 .hasSizeLessThan(10);
     }
 
