@@ -24,7 +24,7 @@ updates:
         versions: [">= 3.7"]
       - dependency-name: org.codehaus.mojo:*
         update-types: ["version-update:semver-minor", "version-update:semver-major"]
-      # Later versions have a clause that restricts their use, and print it into the output of the tests.
+      # Later versions have a clause that restricts their use.
       - dependency-name: net.jqwik:*
         versions: [">= 1.10"]
   - package-ecosystem: github-actions
