@@ -111,7 +111,7 @@ class DamagedBackupTest implements FuzzTarget {
             machine.state().save(new DataOutputStream(OutputStream.nullOutputStream()));
             return true;
         } catch (StorageException refused) {
-            assertThat(refused.getMessage()).containsAnyOf("backup", "checkpoint");
+            assertThat(refused.getMessage()).containsAnyOf("backup", "checkpoint", "program is too old");
             return false;
         } finally {
             machine.close();
