@@ -45,12 +45,17 @@ record RaftPlan(int rounds, Load cold, List<Load> warmUp, List<Load> loads) {
     private static final List<Integer> WINDOWS = List.of(1, 64, 256, 1024, 4096);
     private static final int OPEN_RATE = 5_000;
 
-    /** Five rounds with all windows and payloads, which take a quarter of an hour with two peers. */
+    /** With 16 MiB, SOFAJRaft often hangs or runs out of memory on a fast machine, which ends the whole comparison. */
+    private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
+
+    /** Five rounds with all payloads, which take a quarter of an hour with two peers. */
     static RaftPlan full() {
         List<Load> loads = new ArrayList<>();
         for (int bytes : List.of(SMALL_BYTES, PAYLOAD_BYTES, LARGE_BYTES)) {
             for (int window : WINDOWS) {
-                loads.add(Load.closed(window, bytes, Duration.ofSeconds(2)));
+                if (window * bytes <= MAX_BYTES_IN_FLIGHT) {
+                    loads.add(Load.closed(window, bytes, Duration.ofSeconds(2)));
+                }
             }
         }
         loads.add(Load.open(OPEN_RATE, PAYLOAD_BYTES, Duration.ofSeconds(5)));
