@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.common.FlagDuration;
 import io.raftkv.jepsen.campaign.RunReport;
 import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.run.Latency;
@@ -7,6 +8,7 @@ import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Topology;
 import java.io.File;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -145,7 +147,8 @@ final class NodeFlags {
                 isInMemory,
                 firstNode != null ? firstNode : test.firstNamedNode().orElse(isOfMaelstrom ? 0 : 1),
                 new Latency(
-                        meanLatency(), NodeProgram.parse(Latency.Distribution.class, "--latency-dist", distribution)),
+                        meanLatency(latency),
+                        NodeProgram.parse(Latency.Distribution.class, "--latency-dist", distribution)),
                 Duration.ofMillis(Math.round(1e3 * faultInterval)),
                 NodeProgram.parse(Topology.class, "--topology", topology),
                 Collections.max(models.stream()
@@ -158,11 +161,14 @@ final class NodeFlags {
                 test.rateShare());
     }
 
-    private Duration meanLatency() {
-        if (!latency.matches("\\d{1,9}(ms)?")) {
-            throw new IllegalArgumentException("--latency is '" + latency + "', but must be milliseconds, such as 100");
+    /** A bare number is milliseconds, as in Maelstrom. */
+    static Duration meanLatency(String text) {
+        try {
+            return FlagDuration.parse(text.matches("\\d+") ? text + "ms" : text).truncatedTo(ChronoUnit.MILLIS);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "--latency is '" + text + "', but must be milliseconds, such as 100, or a time such as 1.5s", e);
         }
-        return Duration.ofMillis(Long.parseLong(latency.replace("ms", "")));
     }
 
     private double share() {

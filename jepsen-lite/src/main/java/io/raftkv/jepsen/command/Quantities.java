@@ -1,16 +1,13 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.client.ctl.format.Sizes;
 import io.raftkv.common.FlagDuration;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses times and sizes as people write them. */
 final class Quantities {
-    private static final Pattern QUANTITY = Pattern.compile("(\\d{1,9})([a-zA-Z]+)");
-
     private Quantities() {}
 
     static Duration duration(String text) {
@@ -38,19 +35,11 @@ final class Quantities {
         return Integer.parseInt(text.replace("n", "")) * (text.endsWith("n") ? servers : 1);
     }
 
+    /** A size with a unit, as kvctl reads it. But a single letter is a power of 1024, as in the JVM's flags. */
     static long bytes(String text) {
-        Matcher matcher = QUANTITY.matcher(text);
-        if (matcher.matches()) {
-            long number = Long.parseLong(matcher.group(1));
-            long bytes = switch (matcher.group(2)) {
-                case "k" -> number << 10;
-                case "m" -> number << 20;
-                case "g" -> number << 30;
-                default -> 0;
-            };
-            if (bytes > 0) {
-                return bytes;
-            }
+        long bytes = Sizes.parse(text.replaceFirst("(?i)[kmgt]$", "$0i"));
+        if (bytes > 0 && !text.matches("[\\d. ]+")) {
+            return bytes;
         }
         throw new TypeConversionException("\"" + text + "\" is not a size above 0 such as 512m or 4g");
     }

@@ -155,9 +155,16 @@ class FaultScheduleTest {
     }
 
     @Test
+    void aTimeMayHaveAnyUnitAndASign() {
+        assertThat(FaultSchedule.parse("1.5s clock-jump S1 -1h\n2e3ms clock-jump S1 +5ms"))
+                .hasToString(FaultSchedule.parse("1500ms clock-jump S1 -3600000ms\n2000ms clock-jump S1 5ms")
+                        .toString());
+    }
+
+    @Test
     void whatCannotBeReadIsSaidPlainly() {
         assertThatThrownBy(() -> FaultSchedule.parse("kill")).hasMessageContaining("a time and a fault");
-        assertThatThrownBy(() -> FaultSchedule.parse("1 kill S1")).hasMessageContaining("must end with ms");
+        assertThatThrownBy(() -> FaultSchedule.parse("1 kill S1")).hasMessageContaining("such as 1500ms or 1.5s");
         assertThatThrownBy(() -> Fault.parse("hill S1")).hasMessage("unknown fault 'hill'");
         assertThatThrownBy(() -> Fault.parse("kill")).hasMessage("'kill' is incomplete");
         assertThatThrownBy(() -> Fault.parse("kill 1")).hasMessageContaining("'1' is not a server");

@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.common.FlagDuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
 import java.math.BigDecimal;
@@ -154,12 +155,17 @@ final class FaultText {
                 + MILLIS;
     }
 
+    /** Unlike a flag, it may be negative, and milliseconds may have an exponent, as a script may print them. */
     private static Duration readDuration(String text) {
         try {
-            BigDecimal millis = new BigDecimal(without(MILLIS, text));
-            return Duration.ofNanos(millis.movePointRight(NANO_DIGITS_OF_MILLIS).longValueExact());
-        } catch (NumberFormatException | ArithmeticException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a possible time, such as 1500ms or 0.5ms", e);
+            if (text.matches("[-+.\\deE]+" + MILLIS)) {
+                BigDecimal millis = new BigDecimal(without(MILLIS, text));
+                return Duration.ofNanos(
+                        millis.movePointRight(NANO_DIGITS_OF_MILLIS).longValueExact());
+            }
+            return text.startsWith("-") ? FlagDuration.parse(text.substring(1)).negated() : FlagDuration.parse(text);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a possible time, such as 1500ms or 1.5s", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.exercise.command;
 
+import io.raftkv.common.FlagDuration;
 import io.raftkv.raft.exercise.course.Unusable;
 import java.time.Duration;
 import java.util.List;
@@ -38,9 +39,10 @@ final class RaftOptions {
     }
 
     Duration within() {
-        if (!within.matches("\\d{1,6}[smh]")) {
+        try {
+            return FlagDuration.parse(within);
+        } catch (IllegalArgumentException malformed) {
             throw new Unusable("--within needs a time such as 30s, 10m or 2h, not '" + within + "'");
         }
-        return Duration.parse("PT" + within);
     }
 }
