@@ -221,7 +221,10 @@ class AutomaticPlaceTest {
 
         awaitReason(first, "waiting for the other initial members");
         assertThat(page(first, "/livez?verbose")).startsWith("200");
-        assertThat(page(first, "/health")).startsWith("503");
+        assertThat(page(first, "/health"))
+                .as("kvctl diagnose looks for these words")
+                .startsWith("503")
+                .contains("not a member yet: ");
     }
 
     @Test

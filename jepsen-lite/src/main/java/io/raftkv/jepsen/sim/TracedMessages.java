@@ -20,6 +20,7 @@ import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.core.TimeoutNow;
 import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.SimulatedServer;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import java.util.ArrayList;
@@ -74,11 +75,7 @@ public final class TracedMessages {
         if (what.equals("starts")) {
             return Change.STARTS;
         }
-        boolean stops = what.equals("is killed")
-                || what.startsWith("loses power")
-                || what.startsWith("stops: ")
-                || what.startsWith("does not start: ");
-        return stops ? Change.STOPS : Change.NONE;
+        return SimulatedServer.tellsAnEnd(what) ? Change.STOPS : Change.NONE;
     }
 
     private void add(long time, Parcel parcel, String loss) {

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * thread asks; any thread may close it.
  */
 final class AttachedClient implements AutoCloseable {
+    /** The message of the failure if a client does not answer. */
+    static final String TIMED_OUT = "timed out";
+
     /** The additional time for the first request of a client, which may have to start a JVM. */
     private static final Duration TO_START = ProgressDeadline.scale(Duration.ofSeconds(10));
 
@@ -118,7 +121,7 @@ final class AttachedClient implements AutoCloseable {
             return replace(
                     current.client().isCompletedExceptionally() ? new NotDoneException(text) : new IOException(text));
         } catch (TimeoutException | RejectedExecutionException hangs) {
-            return replace(new IOException("timed out"));
+            return replace(new IOException(TIMED_OUT));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new HarnessException("interrupted", interrupted);

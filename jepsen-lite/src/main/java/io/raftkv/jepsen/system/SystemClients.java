@@ -98,7 +98,7 @@ final class SystemClients {
         return "no client has answered "
                 + PlainJson.write(workload.probe().body().fields()) + " with ok; that of n1: "
                 + Objects.requireNonNull(first).getMessage()
-                + (String.valueOf(first.getMessage()).equals("timed out") ? " (does it flush its output?)" : "")
+                + (AttachedClient.TIMED_OUT.equals(first.getMessage()) ? " (does it flush its output?)" : "")
                 + clientLog.end(6);
     }
 

@@ -32,7 +32,7 @@ final class ClusterProcess {
     private static final String PATIENCE = "raftkv.jepsen.patience";
 
     /** A cluster that waits for its servers says so every 15 s. */
-    private static final String WAITING = "cluster: still waiting";
+    static final String WAITING = "cluster: still waiting";
 
     /** How long the cluster may be silent. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3 * Math.max(60, Long.getLong(PATIENCE, 0)));

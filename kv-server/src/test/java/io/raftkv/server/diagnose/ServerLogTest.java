@@ -166,11 +166,16 @@ class ServerLogTest {
 
         assertThat(phrases).contains("disk is stalled", "disk has caught up");
         assertThat(phrases.stream().filter(phrase -> !text.contains(phrase))).isEmpty();
+        assertThat(joined(Path.of("src/main/java/io/raftkv/server/KvServerMain.java")))
+                .as("the last line of a log")
+                .contains("\"stopped\"");
     }
 
-    /** The text of a source file, in which the parts of a long string are joined. */
+    /** The text of a source file without its comments, in which the parts of a long string are joined. */
     private static String joined(Path source) throws IOException {
-        return Files.readString(source).replaceAll("\"\\s+\\+ \"", "");
+        return Files.readString(source)
+                .replaceAll("(?m)^\\s*(/\\*|\\*|//).*$", "")
+                .replaceAll("\"\\s+\\+ \"", "");
     }
 
     private static String line(String level, String message) {

@@ -86,6 +86,12 @@ class AnswersTest {
     }
 
     @Test
+    void ourOwnErrorsBeginWithTheWordsThatReleasedClientsLookFor() {
+        assertThat(KvError.ANSWER_TOO_LARGE.text()).startsWith("etcdserver: the response is too large");
+        assertThat(KvError.SESSION_UNKNOWN.text()).startsWith("raft-kv: unknown session");
+    }
+
+    @Test
     void rangeOfAReadThatOutgrowsItsRoomIsRefusedAndOneWithALimitIsAnswered() throws KvException {
         var store = new Member(ROOM).store;
         assertThat(store.keys()

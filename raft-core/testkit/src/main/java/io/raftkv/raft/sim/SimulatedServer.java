@@ -14,6 +14,7 @@ import io.raftkv.raft.storage.StorageException;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,13 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class SimulatedServer<R> {
 
+    private static final String KILLED = "is killed";
+    private static final String LOSES_POWER = "loses power";
+    private static final String STOPS = "stops: ";
+    private static final String DOES_NOT_START = "does not start: ";
+
     /** How the trace tells a torn write. An ordinary loss of power follows it. */
-    public static final String TORN_WRITE = "loses power in the middle of a write";
+    public static final String TORN_WRITE = LOSES_POWER + " in the middle of a write";
 
     /** A node with its environment, which is new at each start. */
     private record Running<R>(SimulatedEnvironment environment, RaftNode<R> node) {}
@@ -144,7 +150,7 @@ public final class SimulatedServer<R> {
                 throw e;
             }
             refused = disk.damages() > 0 && disk.errors() == errorsAtStart;
-            endFor("does not start: " + e.getMessage(), environment);
+            endFor(DOES_NOT_START + e.getMessage(), environment);
         }
     }
 
@@ -161,7 +167,7 @@ public final class SimulatedServer<R> {
 
     private void stopped(SimulatedEnvironment environment, Throwable cause) {
         if (isDiskToBlame()) {
-            endFor("stops: " + cause.getMessage(), environment);
+            endFor(STOPS + cause.getMessage(), environment);
         } else {
             onError.accept(new AssertionError("S" + id + " stops: " + cause.getMessage(), cause));
         }
@@ -226,10 +232,15 @@ public final class SimulatedServer<R> {
         }
     }
 
+    /** Whether these words, which follow a server's name in the trace, say that its process has ended. */
+    public static boolean tellsAnEnd(String words) {
+        return Stream.of(KILLED, LOSES_POWER, STOPS, DOES_NOT_START).anyMatch(words::startsWith);
+    }
+
     /** The machine loses power: see {@link SimulatedCluster#crash}. */
     public void losePower() {
         if (running != null) {
-            end("loses power");
+            end(LOSES_POWER);
             running.environment().losePower();
             running = null;
         }
@@ -238,7 +249,7 @@ public final class SimulatedServer<R> {
     /** The process is killed: see {@link SimulatedCluster#kill}. */
     public void kill() {
         if (running != null) {
-            end("is killed");
+            end(KILLED);
             running.environment().kill();
             running = null;
         }
