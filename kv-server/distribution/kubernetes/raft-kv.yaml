@@ -265,7 +265,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: raft-kv-init-bbfb28
+  name: raft-kv-init-5b4e51
   namespace: "raft-kv"
   labels:
     app.kubernetes.io/name: raft-kv
