@@ -62,6 +62,7 @@ class ClientMemoryIT {
     /** The launcher may first build the server and its class archive. */
     private static final Duration TIME_TO_START = Duration.ofMinutes(5);
 
+    private static final Duration TIME_TO_ACT = Duration.ofMinutes(5);
     private static final Duration BETWEEN_TURNS = Duration.ofMillis(100);
     private static final Duration BETWEEN_COMPACTIONS = Duration.ofSeconds(20);
 
@@ -257,15 +258,20 @@ class ClientMemoryIT {
         });
     }
 
+    /** Waits for the test's length, and on a busy machine until each bad client has acted. */
     private void letTimePass(String name, List<Keyspace> keyspaces) throws InterruptedException {
         long seconds = 0;
-        while (seconds < LENGTH.toSeconds() && !end.await(1, TimeUnit.SECONDS)) {
+        while (seconds < LENGTH.plus(TIME_TO_ACT).toSeconds() && !end.await(1, TimeUnit.SECONDS)) {
             if (++seconds % 10 == 0) {
                 var turns = keyspaces.stream()
                         .flatMap(keyspace -> keyspace.ordinary().stream())
                         .map(OrdinaryClient::turns)
                         .toList();
                 System.out.printf("%s: %d s of %d s, ordinary turns %s%n", name, seconds, LENGTH.toSeconds(), turns);
+            }
+            var idle = keyspaces.stream().flatMap(Keyspace::idle).toList();
+            if (seconds >= LENGTH.toSeconds() && idle.isEmpty()) {
+                break;
             }
         }
         end.countDown();
