@@ -11,8 +11,10 @@ files:
     admin.enableServer=false
     ${peers}
   myid: ${number}
+# ZooKeeper does not fsync its first snapshot. Without trust.empty, it may refuse to start after an early loss of power.
 start: >
-  java -XX:TieredStopAtLevel=1 -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
+  java -XX:TieredStopAtLevel=1 -Dzookeeper.snapshot.trust.empty=true
+  -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
   org.apache.zookeeper.server.quorum.QuorumPeerMain ${dir}/zoo.cfg
 ready: {command: 'python3 client.py ${address} ${port} status', prints: 'Mode: '}
 leader: {command: 'python3 client.py ${address} ${port} status', prints: 'Mode: leader'}
