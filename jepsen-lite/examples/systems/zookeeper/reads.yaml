@@ -11,7 +11,8 @@ files:
     admin.enableServer=false
     ${peers}
   myid: ${number}
-# ZooKeeper does not fsync its first snapshot. Without trust.empty, it may refuse to start after an early loss of power.
+# After an early loss of power, ZooKeeper may find no snapshot, and refuse to start. trust.empty keeps that out of this test.
+# ZooKeeper means the flag only for upgrades, so do not copy it into production.
 start: >
   java -XX:TieredStopAtLevel=1 -Dzookeeper.snapshot.trust.empty=true
   -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
