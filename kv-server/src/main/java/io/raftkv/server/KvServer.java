@@ -164,7 +164,7 @@ public final class KvServer implements AutoCloseable {
         var node = first.replica().node();
         first.checkForCorruption();
         monitoring.watchPeers(machine, node);
-        var further = new FurtherKeyspaces(machine, first, local, parts);
+        var further = new FurtherKeyspaces(machine, first, local, budget, parts);
         var routes = further.routes(first.serve(further.service(), pages(first, further.health(), machine)));
         parts.add(further.shareLeaseTimesOfFirst());
         waitingPorts.close();

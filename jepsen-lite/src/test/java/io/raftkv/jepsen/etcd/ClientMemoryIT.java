@@ -20,6 +20,9 @@ import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.raft.sim.Fault.BadClients.Kind;
+import io.raftkv.raft.sim.LinkConditions;
+import io.raftkv.server.faults.Proxy;
+import io.raftkv.server.faults.Wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -87,23 +90,32 @@ class ClientMemoryIT {
 
     @Test
     void ordinaryClientsAreServedWithTheDefaultHeap() throws Exception {
-        assertOrdinaryClientsAreServed("default-heap", 1, "");
+        assertOrdinaryClientsAreServed("default-heap", 1, "", Duration.ZERO);
     }
 
     @Test
     void ordinaryClientsAreServedWithALargeHeap() throws Exception {
-        assertOrdinaryClientsAreServed("large-heap", 1, "-Xmx2g");
+        assertOrdinaryClientsAreServed("large-heap", 1, "-Xmx2g", Duration.ZERO);
     }
 
     @Test
     void ordinaryClientsAreServedWhenCallsAreForwarded() throws Exception {
-        assertOrdinaryClientsAreServed("forwarded", 2, "");
+        assertOrdinaryClientsAreServed("forwarded", 2, "", Duration.ZERO);
     }
 
-    private void assertOrdinaryClientsAreServed(String name, int serverCount, String heap) throws Exception {
+    /** Each forwarded call then has a window of more than 1 MiB, until memory runs short. */
+    @Test
+    void ordinaryClientsAreServedWhenCallsAreForwardedOverDistance() throws Exception {
+        assertOrdinaryClientsAreServed("distant", 2, "", Duration.ofMillis(20));
+    }
+
+    private void assertOrdinaryClientsAreServed(String name, int serverCount, String heap, Duration roundTrip)
+            throws Exception {
         temp.keepLogs(LOGS.resolve(name), () -> true);
         List<ServerLocation> places = ServerLocation.onLoopback(serverCount, temp);
-        places.forEach(place -> start(place, places, heap));
+        var peerUrls = new LinkedHashMap<String, String>();
+        places.forEach(place -> peerUrls.put(place.name(), url(delayed(place.peerPort(), roundTrip))));
+        places.forEach(place -> start(place, peerUrls, heap));
         ServerLocation asked = addSecondKeyspace(places);
         var keyspaces = List.of(connect(asked, "default"), connect(asked, SECOND));
 
@@ -136,7 +148,21 @@ class ClientMemoryIT {
         });
     }
 
-    private void start(ServerLocation place, List<ServerLocation> all, String heap) {
+    /** A port that leads to the given one, with this round trip. */
+    private int delayed(int port, Duration roundTrip) {
+        if (roundTrip.isZero()) {
+            return port;
+        }
+        var wire = new Wire();
+        wire.setConditions(LinkConditions.GOOD.withDelays(roundTrip.dividedBy(2), roundTrip.dividedBy(2)));
+        var proxy = new Proxy();
+        temp.atEnd(proxy::close);
+        var target = new InetSocketAddress(ServerLocation.LOOPBACK, port);
+        return proxy.open(new InetSocketAddress(ServerLocation.LOOPBACK, 0), target, wire, wire)
+                .getPort();
+    }
+
+    private void start(ServerLocation place, Map<String, String> peerUrls, String heap) {
         var command = new ArrayList<>(List.of(
                 LAUNCHER.toString(),
                 "--name=" + place.name(),
@@ -144,11 +170,11 @@ class ClientMemoryIT {
                 "--listen-client-urls=" + url(place.clientPort()),
                 "--advertise-client-urls=" + url(place.clientPort()),
                 "--listen-peer-urls=" + url(place.peerPort()),
-                "--initial-advertise-peer-urls=" + url(place.peerPort()),
-                all.stream()
-                        .map(member -> member.name() + "=" + url(member.peerPort()))
+                "--initial-advertise-peer-urls=" + peerUrls.get(place.name()),
+                peerUrls.entrySet().stream()
+                        .map(member -> member.getKey() + "=" + member.getValue())
                         .collect(Collectors.joining(",", "--initial-cluster=", ""))));
-        if (all.size() > 1) {
+        if (peerUrls.size() > 1) {
             command.add("--election-timeout=10000"); // an election on a busy machine would fail requests
         }
         var server = TestedProcess.start(command, Map.of("RAFTKV_JAVA_OPTS", heap + " " + MORE_FLAGS), place.log());

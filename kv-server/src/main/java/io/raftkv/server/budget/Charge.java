@@ -32,6 +32,7 @@ public final class Charge implements AutoCloseable {
     private long granted;
     private long borrowed;
     private long queued;
+    private long queuedForDistance;
     private boolean isClosed;
 
     Charge(MemoryBudget budget, MemoryAccount account) {
@@ -174,12 +175,23 @@ public final class Charge implements AutoCloseable {
      * @return false if the connection has too many of them, so that the call must be refused
      */
     public boolean queue(long bytes) {
+        return queue(bytes, 0);
+    }
+
+    /**
+     * The same for a window of a forwarded call.
+     *
+     * @param forDistance the part of {@code bytes} that would not count if the other machine were near
+     */
+    public boolean queue(long bytes, long forDistance) {
         synchronized (budget) {
             if (!isClosed) {
                 queued += bytes;
+                queuedForDistance += forDistance;
+                account.countForDistance(forDistance);
                 account.count(0, bytes);
             }
-            boolean fits = bytes <= 0 || budget.mayQueue(account);
+            boolean fits = bytes <= 0 || budget.mayQueue(account, forDistance > 0);
             if (!fits) {
                 budget.noteRefusal();
             }
@@ -247,6 +259,7 @@ public final class Charge implements AutoCloseable {
             isClosed = true;
             repay(borrowed);
             account.count(-granted, -queued);
+            account.countForDistance(-queuedForDistance);
             account.remove(this);
             if (!awaited.isEmpty()) {
                 var unused = after(Duration.ZERO, () -> awaited.forEach(answer -> answer.complete(false)));

@@ -63,6 +63,9 @@ public final class MemoryAccount {
     private long granted;
     private long queued;
 
+    /** The part of {@code queued} by which windows are larger because another machine is distant. */
+    private long queuedForDistance;
+
     /** The part of {@code granted} that is a loan. */
     private long borrowed;
 
@@ -115,6 +118,14 @@ public final class MemoryAccount {
 
     long queued() {
         return queued;
+    }
+
+    long queuedForDistance() {
+        return queuedForDistance;
+    }
+
+    void countForDistance(long moreQueued) {
+        queuedForDistance += moreQueued;
     }
 
     long held() {

@@ -69,6 +69,9 @@ public final class MemoryBudget implements AutoCloseable {
 
     private static final int RESERVE_FRACTION = 16;
 
+    /** Longer than a greedy client rests between its bursts, or a refused one waits before it tries again. */
+    static final Duration LONG_QUEUE_REMEMBERED = Duration.ofMinutes(1);
+
     private final long limit;
     private final EventExecutor timer;
     private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
@@ -83,6 +86,8 @@ public final class MemoryBudget implements AutoCloseable {
 
     private long lent;
     private long queued;
+    private boolean hadLongQueue;
+    private long longQueueAt;
     private boolean hasRefused;
     private boolean isGrantDue;
     private boolean isTickDue;
@@ -174,6 +179,18 @@ public final class MemoryBudget implements AutoCloseable {
         return granted + lent + queued;
     }
 
+    /**
+     * Whether at most a quarter of the budget has been queued during the last minute. Otherwise new calls should get small
+     * flow-control windows, because a call with a large one may be refused as soon as it has to wait.
+     */
+    public synchronized boolean allowsLargeWindows() {
+        return !hasLongQueue() && (!hadLongQueue || now() - longQueueAt >= LONG_QUEUE_REMEMBERED.toNanos());
+    }
+
+    private boolean hasLongQueue() {
+        return queued > limit / 4;
+    }
+
     private synchronized long grantedBytes() {
         return granted + lent;
     }
@@ -236,16 +253,25 @@ public final class MemoryBudget implements AutoCloseable {
     /**
      * Whether an account may keep what it has queued. One that is not modest may have twice what is left of seven
      * sixteenths of the budget. So a single one gets two thirds of that part, and all together never fill it.
+     *
+     * <p>A client does not choose the window between two machines, so it stays modest if that window is large. Large
+     * windows never get the last sixteenth of the queue, though, which all other calls of modest clients need.
+     *
+     * @param isLargeWindow whether such a window has just been queued
      */
-    boolean mayQueue(MemoryAccount account) {
-        return account.queued() <= MODEST_QUEUE_BYTES
-                ? queued <= limit / 8 * 5
+    boolean mayQueue(MemoryAccount account, boolean isLargeWindow) {
+        return account.queued() - account.queuedForDistance() <= MODEST_QUEUE_BYTES
+                ? queued <= limit / 8 * 5 - (isLargeWindow ? limit / RESERVE_FRACTION : 0)
                 : account.queued() <= 2 * (limit / 2 - limit / RESERVE_FRACTION - queued);
     }
 
     // Changes. The caller holds the lock.
 
     void count(long moreGranted, long moreQueued) {
+        if (moreQueued < 0 && hasLongQueue()) {
+            hadLongQueue = true;
+            longQueueAt = now();
+        }
         granted += moreGranted;
         queued += moreQueued;
         if (moreGranted < 0 || moreQueued < 0) {

@@ -16,6 +16,7 @@ import io.raftkv.server.api.route.LocalKeyspaces;
 import io.raftkv.server.api.route.Routes;
 import io.raftkv.server.api.route.RoutingTable;
 import io.raftkv.server.api.route.ServedKeyspace;
+import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.ControlPlane;
@@ -88,7 +89,8 @@ public final class FurtherKeyspaces {
      * @param local is offered the replicas of this machine
      * @throws io.raftkv.raft.storage.StorageException if the data of the replicas exists, but cannot be used
      */
-    public FurtherKeyspaces(ThisMachine machine, FirstMember first, LocalKeyspaces local, Lifecycle parts) {
+    public FurtherKeyspaces(
+            ThisMachine machine, FirstMember first, LocalKeyspaces local, MemoryBudget budget, Lifecycle parts) {
         this.machine = machine;
         this.first = first;
         this.local = local;
@@ -108,7 +110,7 @@ public final class FurtherKeyspaces {
         this.forwarder = parts.add(new Forwarder(
                 table,
                 local,
-                new PeerPorts(),
+                new PeerPorts(budget),
                 System::nanoTime,
                 Pause::of,
                 config.timers().electionTimeout()));
@@ -142,6 +144,12 @@ public final class FurtherKeyspaces {
     }
 
     private final class PeerPorts implements Forwarder.Network {
+        private final MemoryBudget budget;
+
+        PeerPorts(MemoryBudget budget) {
+            this.budget = budget;
+        }
+
         @Override
         public ManagedChannel connect(String peerUrl, int windowBytes) {
             var url = Url.parse("peer URL", peerUrl);
@@ -153,6 +161,11 @@ public final class FurtherKeyspaces {
         @Override
         public Duration roundTrip(String peerUrl) {
             return machine.peers().roundTrips().getOrDefault(peerUrl, Duration.ZERO);
+        }
+
+        @Override
+        public boolean allowsLargeWindows() {
+            return budget.allowsLargeWindows();
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.server.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftkv.server.api.route.Forwarder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -277,16 +278,76 @@ class MemoryBudgetTest {
 
     @Test
     void queuedBytesLeaveRoomForGrantsAndForModestConnections() {
-        for (int i = 0; i < 50; i++) {
-            var call = connect("greedy").open();
-            while (call.queue(MIB)) {}
-            call.queue(-MIB);
-        }
+        queueGreedily();
 
         assertThat(budget.usedBytes()).isBetween(LIMIT / 3, LIMIT / 2);
         var modest = connect("modest").open();
         assertThat(modest.queue(2_000)).isTrue();
         assertThat(modest.tryAcquire(LIMIT / 3)).isTrue();
+    }
+
+    private void queueGreedily() {
+        for (int i = 0; i < 50; i++) {
+            var call = connect("greedy").open();
+            while (call.queue(MIB)) {}
+            call.queue(-MIB);
+        }
+    }
+
+    /** A call that waits with the window of a distant machine. It ends if that is refused. */
+    private static boolean waitsOverDistance(MemoryAccount account, long windowBytes) {
+        var call = account.open();
+        boolean fits = call.queue(windowBytes, windowBytes - Forwarder.WINDOW_BYTES);
+        if (!fits) {
+            call.close();
+        }
+        return fits;
+    }
+
+    @Test
+    void connectionWithFewCallsStaysModestHoweverLargeTheirWindowsAre() {
+        queueGreedily();
+        var client = connect("client");
+
+        assertThat(waitsOverDistance(client, 8 * MIB)).isTrue();
+        assertThat(waitsOverDistance(client, 2 * MIB)).isTrue();
+        assertThat(client.open().queue(2_000)).isTrue();
+        assertThat(waitsOverDistance(client, 2 * MIB)).as("one call too many").isFalse();
+    }
+
+    @Test
+    void largeWindowsLeaveRoomForTheOtherCallsOfModestConnections() {
+        while (waitsOverDistance(connect("distant"), MIB)) {}
+
+        assertThat(budget.usedBytes()).isEqualTo(LIMIT / 16 * 9);
+        assertThat(connect("near").open().queue(Forwarder.WINDOW_BYTES)).isTrue();
+    }
+
+    @Test
+    void largeWindowThatHasEndedExcusesNoOtherBytes() {
+        queueGreedily();
+        var client = connect("client");
+        try (var call = client.open()) {
+            call.queue(8 * MIB, 8 * MIB - Forwarder.WINDOW_BYTES);
+        }
+
+        assertThat(client.open().queue(8 * MIB)).isFalse();
+    }
+
+    @Test
+    void windowsStaySmallForAMinuteAfterALongQueue() {
+        var call = connect("client").open();
+        call.queue(LIMIT / 4);
+        assertThat(budget.allowsLargeWindows()).isTrue();
+        call.queue(1);
+        pass(MemoryBudget.LONG_QUEUE_REMEMBERED);
+        assertThat(budget.allowsLargeWindows()).isFalse();
+
+        call.close();
+        pass(MemoryBudget.LONG_QUEUE_REMEMBERED.minusSeconds(1));
+        assertThat(budget.allowsLargeWindows()).isFalse();
+        pass(Duration.ofSeconds(1));
+        assertThat(budget.allowsLargeWindows()).isTrue();
     }
 
     @Test

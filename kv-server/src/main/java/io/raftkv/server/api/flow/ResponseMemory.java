@@ -43,6 +43,7 @@ public final class ResponseMemory {
 
     private long unsent;
     private long relayed;
+    private long relayedForDistance;
     private boolean isWaiting;
     private volatile boolean hasEnded;
 
@@ -163,11 +164,17 @@ public final class ResponseMemory {
         return charge.acquire(bytes, MAX_WAIT);
     }
 
-    /** Sets how many bytes may be buffered for this call in the connection to another machine. Returns false if that is too much. */
-    public synchronized boolean setRelayed(long bytes) {
+    /**
+     * Sets how many bytes may be buffered for this call in the connection to another machine. Returns false if that is too much.
+     *
+     * @param forDistance the part of {@code bytes} that could not be buffered if that machine were near
+     */
+    public synchronized boolean setRelayed(long bytes, long forDistance) {
         long more = bytes - relayed;
+        long moreForDistance = forDistance - relayedForDistance;
         relayed = bytes;
-        return more == 0 || charge.queue(more);
+        relayedForDistance = forDistance;
+        return (more == 0 && moreForDistance == 0) || charge.queue(more, moreForDistance);
     }
 
     /** Whether a response of this size exceeds the limit even on an idle server. */

@@ -75,6 +75,11 @@ public final class Forwarder implements AutoCloseable {
         default Duration roundTrip(String peerUrl) {
             return Duration.ZERO;
         }
+
+        /** Whether this machine has the memory for windows above {@link #WINDOW_BYTES}. Must not block. */
+        default boolean allowsLargeWindows() {
+            return true;
+        }
     }
 
     private final RoutingTable table;
@@ -196,8 +201,7 @@ public final class Forwarder implements AutoCloseable {
             all.add(link);
             int window = windowFor(url);
             if (Math.max(window, link.windowBytes()) / Math.min(window, link.windowBytes()) >= WINDOW_TOLERANCE
-                    && links.remove(url, link)) {
-                retired.add(link);
+                    && retire(url, link)) {
                 var unused = linkTo(url);
             }
         });
@@ -205,9 +209,14 @@ public final class Forwarder implements AutoCloseable {
         return all.stream().flatMap(link -> link.relays().stream()).toList();
     }
 
+    /** Returns false if another thread has been faster. */
+    private boolean retire(String url, Link link) {
+        return links.remove(url, link) && retired.add(link);
+    }
+
     private int windowFor(String url) {
         var roundTrip = network.roundTrip(url);
-        return roundTrip.compareTo(DISTANT) < 0
+        return roundTrip.compareTo(DISTANT) < 0 || !network.allowsLargeWindows()
                 ? WINDOW_BYTES
                 : (int) Math.min(roundTrip.toMillis() * BYTES_PER_MILLISECOND, MAX_WINDOW_BYTES);
     }
@@ -326,8 +335,11 @@ public final class Forwarder implements AutoCloseable {
 
     /** The connection to a machine, which connects unless it is connected. */
     private Link linkTo(String url) {
-        if (!links.containsKey(url)) {
+        var known = links.get(url);
+        if (known == null) {
             forgetFormerMachines(); // this may be the new URL of a known machine
+        } else if (known.windowBytes() > WINDOW_BYTES && !network.allowsLargeWindows()) {
+            retire(url, known); // a burst fills the budget long before the next check of the links
         }
         var link = links.computeIfAbsent(url, absent -> {
             int window = windowFor(url);
@@ -347,8 +359,8 @@ public final class Forwarder implements AutoCloseable {
         }
         var current = table.peerUrls();
         links.forEach((url, link) -> {
-            if (!current.contains(url) && links.remove(url, link)) {
-                retired.add(link);
+            if (!current.contains(url)) {
+                retire(url, link);
             }
         });
     }

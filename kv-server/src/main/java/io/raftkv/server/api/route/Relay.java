@@ -229,15 +229,15 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         }
     }
 
-    /** Stops reading responses. So many bytes of them can still pile up, which are charged to the client. */
-    private void pause(long bytes) {
-        if (!memory.setRelayed(bytes)) {
+    /** Stops reading responses. The client is charged for the bytes that have arrived, and for those that still may. */
+    private void pause(long arrivedBytes, long mayFollow) {
+        if (!memory.setRelayed(arrivedBytes + mayFollow, Math.max(0, mayFollow - Forwarder.WINDOW_BYTES))) {
             endWithoutMemory();
         }
     }
 
     private synchronized void resume() {
-        memory.setRelayed(0);
+        memory.setRelayed(0, 0);
         if (replica != null) {
             replica.request(1);
         }
@@ -270,7 +270,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         if (!hasEnded) {
             hasEnded = true;
             cancelReplica();
-            memory.setRelayed(0); // the status may wait for long behind responses that the client does not read
+            memory.setRelayed(0, 0); // the status may wait for long behind responses that the client does not read
             client.close(LeaderRequired.refusal(status, client, headers), new Metadata());
         }
     }
@@ -341,7 +341,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
                 aheadBytes = hasSingleAnswer || client.isReady() ? 0 : aheadBytes + response.size();
                 owesResponse = aheadBytes > (link.windowBytes() - Forwarder.WINDOW_BYTES) / 4;
                 if (owesResponse) {
-                    pause(link.windowBytes());
+                    pause(0, link.windowBytes());
                 } else {
                     resume();
                 }
@@ -358,7 +358,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
             if (!reservation.isDone()) {
                 backpressureNotices.add(link.channel(), origin, reservation);
                 long mayFollow = hasSingleAnswer ? bytes - arrivedBytes : link.windowBytes();
-                pause(arrivedBytes + Math.min(mayFollow, link.windowBytes()));
+                pause(arrivedBytes, Math.min(mayFollow, link.windowBytes()));
             }
             return reservation.thenAccept(isGranted -> {
                 if (isGranted) {
