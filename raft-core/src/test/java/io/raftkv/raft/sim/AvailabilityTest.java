@@ -139,6 +139,34 @@ class AvailabilityTest {
         assertThat(cluster.node(leader).status().configuration().voters()).containsExactly(1L, 2L);
     }
 
+    /** The leader sends neither a commit index nor, with a full window, more entries before it has an acknowledgement. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void learnerAcknowledgesWhatItHasAppliedWithoutWaitingForAHeartbeat(int voters) {
+        start(1, voters);
+        long learner = voters + 1;
+        cluster.add(learner);
+        var unused = cluster.node(leader)
+                .changeMembers(MembershipChange.of(
+                        new MembershipChange.Step.AddLearner(learner, SimulatedCluster.addressOf(learner))));
+        simulation.runFor(Duration.ofSeconds(2));
+
+        var random = simulation.random("test");
+        for (int burst = 0; burst < 50; burst++) {
+            for (int i = 0; i < 3; i++) {
+                proposeAt(List.of(learner));
+                simulation.runFor(Duration.ofNanos(random.nextLong(3_000_000)));
+            }
+            simulation.runFor(Duration.ofMillis(20));
+
+            assertThat(answers).as("burst " + burst).allMatch(answer -> answer.state() == Future.State.SUCCESS);
+            assertThat(cluster.node(leader).raft().progress())
+                    .as("burst " + burst)
+                    .allMatch(peer ->
+                            peer.matchIndex() == cluster.node(leader).status().lastLogIndex());
+        }
+    }
+
     @Test
     void leaderWhoseDiskStallsSaysSoAndHandsOver() {
         start(1, 3);

@@ -5,12 +5,14 @@ import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.Raft;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps votes and the leadership from servers that have stored the log, but cannot use it yet, because they replay it or open a
@@ -26,6 +28,7 @@ import java.util.function.LongSupplier;
 public final class ApplyLag {
     private final Raft raft;
     private final LongSupplier appliedIndex;
+    private final Runnable reportNextBatch;
     private final Consumer<Message> network;
     private final long heartbeatNanos;
     private final long timeoutNanos;
@@ -45,9 +48,16 @@ public final class ApplyLag {
     private long inheritedIndex;
     private long handOverAt;
 
-    public ApplyLag(Raft raft, LongSupplier appliedIndex, Consumer<Message> network) {
+    /** The last acknowledgement that was lowered and has not been repeated, and the index that the leader got instead. */
+    private @Nullable Accepted withheld;
+
+    private long loweredTo;
+
+    /** @param reportNextBatch asks for a turn of the consensus loop when more has been applied */
+    public ApplyLag(Raft raft, LongSupplier appliedIndex, Runnable reportNextBatch, Consumer<Message> network) {
         this.raft = raft;
         this.appliedIndex = appliedIndex;
+        this.reportNextBatch = reportNextBatch;
         this.network = network;
         this.heartbeatNanos = raft.config().heartbeatInterval().toNanos();
         this.timeoutNanos = raft.config().electionTimeout().toNanos();
@@ -78,20 +88,34 @@ public final class ApplyLag {
     /**
      * Lowers the acknowledgements of a server without a vote. Once it has applied all that is committed, it acknowledges the rest, too,
      * because the leader may already count it as a voter.
+     *
+     * <p>A lowered acknowledgement is repeated as soon as more is applied. Otherwise the leader would hold back its commit index, and
+     * with a full window its entries, until the next heartbeat. Must be called in each turn, even without messages.
      */
     public List<Message> limitAcks(List<Message> messages) {
-        long applied = appliedIndex.getAsLong();
-        if (messages.isEmpty()
-                || applied >= raft.log().commitIndex()
-                || raft.configuration().isVoter(raft.self())
-                || raft.isLeader()) {
+        boolean hasVote = raft.configuration().isVoter(raft.self()) || raft.isLeader();
+        if (withheld == null && (hasVote || messages.isEmpty())) {
             return messages;
         }
-        return messages.stream()
-                .map(message -> message instanceof Accepted ack && ack.matchIndex() > applied
-                        ? new Accepted(ack.from(), ack.to(), ack.term(), ack.round(), applied)
-                        : message)
-                .toList();
+        reportNextBatch.run(); // first, or a batch that ends just now would cause no further turn
+        long applied = appliedIndex.getAsLong();
+        long limit = hasVote || applied >= raft.log().commitIndex() ? Long.MAX_VALUE : applied;
+        var acks = new ArrayList<>(messages);
+        if (withheld != null && limit > loweredTo) {
+            if (withheld.term() == raft.currentTerm()) { // a later leader may have replaced the entries
+                acks.addFirst(withheld);
+            }
+            withheld = null;
+        }
+        acks.replaceAll(
+                message -> message instanceof Accepted ack && ack.matchIndex() > limit ? lower(ack, limit) : message);
+        return acks;
+    }
+
+    private Accepted lower(Accepted ack, long matchIndex) {
+        withheld = ack;
+        loweredTo = matchIndex;
+        return new Accepted(ack.from(), ack.to(), ack.term(), ack.round(), matchIndex);
     }
 
     /** The target of a transfer to any voter; 0 lets the core choose, if no voter is behind or all are. */

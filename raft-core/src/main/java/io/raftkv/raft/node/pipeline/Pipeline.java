@@ -140,7 +140,7 @@ public final class Pipeline<R> {
                 dispatcher,
                 metrics,
                 onFailure);
-        var lag = new ApplyLag(raft, applier::appliedIndex, environment.transport()::send);
+        var lag = new ApplyLag(raft, applier::appliedIndex, applier::reportNextBatch, environment.transport()::send);
         this.diskStall = new DiskStall(raft, environment.disk().describe());
         this.requests = new ClientRequests<>(config, raft, environment, applier, space, lag::successor, this::step);
         this.leadership = new LeaderTracker(raft, metrics);
