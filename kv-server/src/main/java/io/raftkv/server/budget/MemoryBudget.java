@@ -254,8 +254,9 @@ public final class MemoryBudget implements AutoCloseable {
      * Whether an account may keep what it has queued. One that is not modest may have twice what is left of seven
      * sixteenths of the budget. So a single one gets two thirds of that part, and all together never fill it.
      *
-     * <p>A client does not choose the window between two machines, so it stays modest if that window is large. Large
-     * windows never get the last sixteenth of the queue, though, which all other calls of modest clients need.
+     * <p>A client does not choose the window between two machines, so it stays modest if that window is large. A few
+     * such connections can then take what the others would get. But large windows stop at nine sixteenths of the budget, so
+     * one sixteenth remains for all other calls of modest clients.
      *
      * @param isLargeWindow whether such a window has just been queued
      */

@@ -338,8 +338,8 @@ public final class Forwarder implements AutoCloseable {
         var known = links.get(url);
         if (known == null) {
             forgetFormerMachines(); // this may be the new URL of a known machine
-        } else if (known.windowBytes() > WINDOW_BYTES && !network.allowsLargeWindows()) {
-            retire(url, known); // a burst fills the budget long before the next check of the links
+        } else if (known.windowBytes() >= WINDOW_TOLERANCE * WINDOW_BYTES && !network.allowsLargeWindows()) {
+            retire(url, known); // as the next check of the links would, but a burst fills the budget long before that
         }
         var link = links.computeIfAbsent(url, absent -> {
             int window = windowFor(url);

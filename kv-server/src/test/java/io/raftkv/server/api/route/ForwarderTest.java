@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ForwarderTest {
 
@@ -58,14 +60,26 @@ class ForwarderTest {
 
     @Test
     void nextCallGetsASmallWindowWhenMemoryRunsShort() {
-        distance = Duration.ofMillis(6); // too near for a check of the links to replace the connection
         call();
         call();
         hasMemory = false;
         call();
         call();
 
-        assertThat(windows).containsExactly(6 << 16, NEAR);
+        assertThat(windows).containsExactly(1 << 20, NEAR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 7, 8, 16})
+    void shortageOfMemoryLeavesNoSmallerWindowBehind(int millis) {
+        distance = Duration.ofMillis(millis);
+        call();
+        hasMemory = false;
+        call();
+        hasMemory = true;
+        forwarder.checkLinks();
+
+        assertThat(windows).last().isEqualTo(windows.getFirst());
     }
 
     @Test
