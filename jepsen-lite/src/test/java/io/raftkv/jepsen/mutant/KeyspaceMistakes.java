@@ -21,7 +21,7 @@ final class KeyspaceMistakes {
                     1,
                     ofCore(
                             "node.interceptor.Interceptors",
-                            "pacing.quiesces(now, isBusy || !space.takesWrites())",
+                            "pacing.quiesces(now, isBusy || !space.takesWrites() || lag.withholdsAck())",
                             "false")),
             Mutant.of(
                     "a keyspace waits for ever for a founder whose machine was lost before it could start",

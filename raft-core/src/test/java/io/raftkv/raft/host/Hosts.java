@@ -2,8 +2,10 @@ package io.raftkv.raft.host;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.SimulatedCluster;
@@ -15,6 +17,8 @@ import io.raftkv.raft.storage.StorageOptions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,6 +39,9 @@ final class Hosts {
 
     /** How often the loops of replicas have run. */
     long turns;
+
+    /** The replicas on this host apply nothing; 0 if there is no such host. */
+    long stalledHost;
 
     private final Map<Long, RaftHost> hosts = new HashMap<>();
     private final Map<Replica, RaftNode<Long>> nodes = new LinkedHashMap<>();
@@ -83,7 +90,19 @@ final class Hosts {
         var counter = new InMemoryStateMachine<>(environment.disk(), new Counter());
         var its = checked.computeIfAbsent(group, any -> new SimulatedGroup(() -> "group " + group, raft -> turns++));
         handles.put(replica, environment.host());
-        nodes.put(replica, its.start(config, environment, counter));
+        nodes.put(replica, its.start(config, withStalls(environment, host), counter));
+    }
+
+    private Environment withStalls(Environment usual, long host) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("newLoop") && arguments[0].equals("raft-applier")) {
+                var applier = (LoopBody) arguments[1];
+                return usual.newLoop("raft-applier", now -> host == stalledHost ? now + 100_000_000 : applier.run(now));
+            }
+            return method.invoke(usual, arguments);
+        };
+        return (Environment)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Environment.class}, handler);
     }
 
     RaftHost host(long id) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.Parcel;
 import java.time.Duration;
@@ -211,6 +212,35 @@ class QuiescenceTest {
 
         assertThat(hosts.node(GROUP, 4).status().appliedIndex())
                 .isEqualTo(hosts.node(GROUP, 1).status().appliedIndex());
+        assertQuiesces(hosts);
+    }
+
+    /** A leader takes the heartbeat of an idle member for an acknowledgement of its whole log. */
+    @Test
+    void learnerIsNotIdleBeforeItHasAppliedTheLog() {
+        var hosts = quiesced(6, 4, 1);
+        long leader = hosts.leaderOf(GROUP, 1);
+        var learner = new MembershipChange.Step.AddLearner(Hosts.serverOn(4), RaftHost.addressOf(4));
+        hosts.await(hosts.node(GROUP, leader).changeMembers(MembershipChange.of(learner)));
+        hosts.start(GROUP, 4, Configuration.NONE);
+        hosts.runFor(3);
+        long applied = hosts.node(GROUP, 4).status().appliedIndex();
+
+        hosts.stalledHost = 4;
+        for (int i = 0; i < 2; i++) {
+            hosts.await(hosts.add(GROUP, leader, 1));
+            hosts.runFor(5);
+        }
+
+        hosts.await(hosts.node(GROUP, leader).read());
+        assertThat(hosts.node(GROUP, leader).raft().progress())
+                .filteredOn(peer -> peer.server() == learner.server())
+                .extracting(PeerProgress::matchIndex)
+                .as("the first write was acknowledged before it was committed")
+                .containsExactly(applied + 1);
+
+        hosts.stalledHost = 0;
+        hosts.runFor(3);
         assertQuiesces(hosts);
     }
 

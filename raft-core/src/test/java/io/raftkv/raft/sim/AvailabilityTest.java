@@ -139,7 +139,7 @@ class AvailabilityTest {
         assertThat(cluster.node(leader).status().configuration().voters()).containsExactly(1L, 2L);
     }
 
-    /** The leader sends neither a commit index nor, with a full window, more entries before it has an acknowledgement. */
+    /** The leader holds back its commit index while entries are unacknowledged. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void learnerAcknowledgesWhatItHasAppliedWithoutWaitingForAHeartbeat(int voters) {

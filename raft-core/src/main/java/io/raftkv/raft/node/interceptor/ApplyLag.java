@@ -48,7 +48,7 @@ public final class ApplyLag {
     private long inheritedIndex;
     private long handOverAt;
 
-    /** The last acknowledgement that was lowered and has not been repeated, and the index that the leader got instead. */
+    /** The highest acknowledgement that was lowered and has not been repeated, and the index that the leader got instead. */
     private @Nullable Accepted withheld;
 
     private long loweredTo;
@@ -113,9 +113,17 @@ public final class ApplyLag {
     }
 
     private Accepted lower(Accepted ack, long matchIndex) {
-        withheld = ack;
+        // The answer to a heartbeat may cover less than an earlier one, while the leader probes.
+        if (withheld == null || withheld.term() != ack.term() || withheld.matchIndex() <= ack.matchIndex()) {
+            withheld = ack;
+        }
         loweredTo = matchIndex;
         return new Accepted(ack.from(), ack.to(), ack.term(), ack.round(), matchIndex);
+    }
+
+    /** Whether the leader has been told less than this server has stored. */
+    boolean withholdsAck() {
+        return withheld != null;
     }
 
     /** The target of a transfer to any voter; 0 lets the core choose, if no voter is behind or all are. */

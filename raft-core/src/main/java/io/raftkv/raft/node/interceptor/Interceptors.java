@@ -104,7 +104,7 @@ public final class Interceptors {
      * @return false if the node is idle and stops its timers instead
      */
     public boolean timers(long now, boolean isBusy) {
-        boolean quiesces = pacing.quiesces(now, isBusy || !space.takesWrites());
+        boolean quiesces = pacing.quiesces(now, isBusy || !space.takesWrites() || lag.withholdsAck());
         if (!quiesces && now >= elections.nextTick()) {
             elections.tick();
         }
@@ -126,7 +126,8 @@ public final class Interceptors {
     // Outbound.
 
     /**
-     * Sends or drops the messages that need not wait for the disk after all, and returns the others.
+     * Sends or drops the messages that need not wait for the disk after all, and returns the others. Must be called in each
+     * turn, even without messages, because it may add an acknowledgement that it has withheld.
      *
      * @param wasWriting whether writes of earlier steps are unfinished
      * @param isDiskIdle whether there are no such writes, and no new ones

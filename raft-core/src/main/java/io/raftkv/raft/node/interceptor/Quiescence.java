@@ -86,7 +86,8 @@ public final class Quiescence implements Pacing {
     /**
      * Whether the node quiesces after this turn. Also tells the host whether it is idle.
      *
-     * @param isBusy whether a request or a write is unfinished, or the node waits for free disk space
+     * @param isBusy whether a request or a write is unfinished, the node waits for free disk space, or it withholds an
+     *     acknowledgement, which its host's heartbeat would otherwise stand for
      */
     @Override
     public boolean quiesces(long now, boolean isBusy) {
