@@ -177,6 +177,8 @@ class LocalClusterIT {
     void startThatGivesUpNamesTheSettingAndLeavesNoProcess(@TempDir Path own) throws Exception {
         var builder = builder(List.of("bin/cluster", "--data-dir=" + own, "--free-ports", "--detach"));
         builder.environment().put("RAFTKV_JAVA_OPTS", "-Draftkv.jepsen.patience=1");
+        // The first election may begin after three heartbeat intervals, whatever the timeout is.
+        builder.environment().put("RAFTKV_HEARTBEAT_INTERVAL", "10000");
         builder.environment().put("RAFTKV_ELECTION_TIMEOUT", "50000");
         var process = builder.start();
 
