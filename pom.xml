@@ -340,6 +340,10 @@
           <version>3.5.1</version>
           <configuration>
             <archive>
+              <manifest>
+                <!-- For the version that kvctl and jepsen-lite print. -->
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
               <manifestEntries>
                 <!-- What a module-info names that requires this jar; without it the file's name would decide. -->
                 <Automatic-Module-Name>${raftkv.module}</Automatic-Module-Name>
