@@ -111,8 +111,7 @@ final class Mutants {
                     3),
             Mutant.of(Mistakes.OLD_MEMBERS_AFTER_SNAPSHOT, Trial.of("register", "former-members.txt"), 3),
             Mutant.of(Mistakes.JOINT_CONFIGURATION_STAYS, Trial.of("register", "stuck-joint.txt"), 10),
-            Mutant.of(Mistakes.MEMBERS_SURVIVE_TRUNCATION, Trial.of("register", "membership+partition-half"), 10)
-                    .foundBy(4),
+            Mutant.of(Mistakes.MEMBERS_SURVIVE_TRUNCATION, Trial.of("register", "truncated-members.txt"), 3),
             // Requests of clients.
             Mutant.of(Mistakes.APPLIED_TWICE, Trial.of("store", "duplicate"), 3),
             Mutant.of(
