@@ -24,6 +24,7 @@ import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.rocksdb.SharedRocks;
 import java.net.URI;
@@ -158,6 +159,60 @@ class FullDiskTest {
                         .doesNotContain("outcome unknown", "space exceeded");
                 assertThatThrownBy(() -> client.compact(revision)).hasMessageContaining("has been compacted");
             }
+        }
+    }
+
+    @Test
+    void mergeLeavesAsMuchSpaceAsItTakesForWritesThatArriveMeanwhile() throws Exception {
+        try (var rocks = SharedRocks.open(directory.resolve("store"));
+                var store = rocks.store(1)) {
+            writeTwelveValuesToSixKeys(store);
+            // The merge counts as 12 MiB, and frees 6 of them. No merge may use the last 96 MiB.
+            var filler = Files.write(directory.resolve("filler"), new byte[(int) ((free() - 96 - 18) * MIB)]);
+
+            rocks.followFreeSpace();
+            store.reclaim(Space.KEYS, new byte[] {9});
+            assertThat(store.sizeInBytes()).isGreaterThan(12 * MIB);
+
+            Files.delete(filler);
+            rocks.followFreeSpace();
+            store.reclaim(Space.KEYS, new byte[] {9});
+            assertThat(store.sizeInBytes()).isLessThan(7 * MIB);
+        }
+    }
+
+    /** After a failure of the shared store, damage to one replica stops the whole server. */
+    @Test
+    void postponedMergeIsNoFailureOfTheStoreButAFlushThatDoesNotFitIs() throws Exception {
+        try (var rocks = SharedRocks.open(directory.resolve("store"));
+                var store = rocks.store(1)) {
+            writeTwelveValuesToSixKeys(store);
+            Files.write(directory.resolve("filler"), new byte[(int) ((free() - 2) * MIB)]);
+            rocks.followFreeSpace();
+
+            // RocksDB counts a refusal only after it has answered, but before it considers the next merge.
+            store.reclaim(Space.KEYS, new byte[] {9});
+            store.reclaim(Space.KEYS, new byte[] {9});
+            assertThat(rocks.hasFailed()).isFalse();
+
+            assertThatThrownBy(() -> writeTwelveValuesToSixKeys(store)).hasMessageContaining("No space left");
+            assertThat(rocks.hasFailed()).isTrue();
+            assertThatThrownBy(rocks::close).isInstanceOf(StorageException.class);
+        }
+    }
+
+    /** Leaves two files of 6 MiB each. */
+    private void writeTwelveValuesToSixKeys(OrderedStore store) {
+        var value = new byte[VALUE_BYTES];
+        for (int file = 0; file < 2; file++) {
+            try (var transaction = store.begin()) {
+                for (byte key = 0; key < 6; key++) {
+                    random.nextBytes(value);
+                    transaction.put(Space.KEYS, new byte[] {key}, value);
+                }
+                transaction.commit();
+            }
+            store.flush();
         }
     }
 

@@ -31,6 +31,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -235,6 +236,16 @@ final class RocksDatabase {
             db.flush(options, List.copyOf(families.values()));
         } catch (RocksDBException e) {
             throw failed("flush", e);
+        }
+    }
+
+    /** Tries an empty write, because RocksDB's count of background errors includes the merges that {@link SpaceLimit} postpones. */
+    boolean refusesWrites() {
+        try (var nothing = new WriteBatch()) {
+            db.write(writeOptions, nothing);
+            return false;
+        } catch (RocksDBException e) {
+            return true;
         }
     }
 

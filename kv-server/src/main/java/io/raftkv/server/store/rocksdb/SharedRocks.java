@@ -212,7 +212,7 @@ public final class SharedRocks implements AutoCloseable {
 
     /** Whether a flush or a merge has failed. No store can be written then. */
     public boolean hasFailed() {
-        return records.call(entered -> database.sum("rocksdb.background-errors") > 0);
+        return records.call(entered -> database.refusesWrites());
     }
 
     /** The ids of all stores, open or not, as a copy. */

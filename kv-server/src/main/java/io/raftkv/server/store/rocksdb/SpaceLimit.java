@@ -49,14 +49,19 @@ final class SpaceLimit implements AutoCloseable {
     /**
      * Adapts the limit to the free space on the disk of {@code directory}. Must be called about once a second.
      *
+     * <p>While space is scarce, merges get only half of what is free beyond {@link #LEFT_FREE_BYTES}. The other half is for the log,
+     * which RocksDB does not see growing, and for the writes that are admitted while a merge runs.
+     *
      * @return whether there is so little space that merges may have to wait
      */
     synchronized boolean follow(Path directory) {
         long free = freeBytes(directory);
+        boolean isScarce = free < SCARCE_BYTES;
         if (lifted == 0) {
-            files.setMaxAllowedSpaceUsage(files.getTotalSize() + free + OUT_OF_REACH_BYTES);
+            long forWrites = isScarce ? Math.max(0, free - LEFT_FREE_BYTES) / 2 : 0;
+            files.setMaxAllowedSpaceUsage(files.getTotalSize() + free - forWrites + OUT_OF_REACH_BYTES);
         }
-        return free < SCARCE_BYTES;
+        return isScarce;
     }
 
     /** Removes the limit until {@link #restore}, for a merge whose result is known to fit. */
