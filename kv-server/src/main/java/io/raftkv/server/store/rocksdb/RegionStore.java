@@ -58,7 +58,7 @@ abstract class RegionStore implements OrderedStore {
         }
     }
 
-    /** {@inheritDoc} Leaves as much space free as merging files does. */
+    /** {@inheritDoc} Leaves {@link SpaceLimit#LEFT_FREE_BYTES} free. */
     @Override
     public @Nullable FileChannel temporaryFile(long bytes) {
         return directory.temporaryFile(bytes);

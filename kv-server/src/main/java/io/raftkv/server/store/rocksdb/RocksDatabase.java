@@ -241,11 +241,13 @@ final class RocksDatabase {
 
     /** Tries an empty write, because RocksDB's count of background errors includes the merges that {@link SpaceLimit} postpones. */
     boolean refusesWrites() {
-        try (var nothing = new WriteBatch()) {
-            db.write(writeOptions, nothing);
+        try (var nothing = new WriteBatch();
+                var atOnce = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
+            db.write(atOnce, nothing);
             return false;
         } catch (RocksDBException e) {
-            return true;
+            boolean isOnlyStalled = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+            return !isOnlyStalled;
         }
     }
 

@@ -210,7 +210,7 @@ public final class SharedRocks implements AutoCloseable {
         DamageMark.watch(database, listener);
     }
 
-    /** Whether a flush or a merge has failed. No store can be written then. */
+    /** Whether a flush or a merge has failed so that no store can be written. Does not wait for merges. */
     public boolean hasFailed() {
         return records.call(entered -> database.refusesWrites());
     }
