@@ -27,9 +27,9 @@ def say(text: str) -> None:
     print(time.strftime("%H:%M:%S"), text, flush=True)
 
 
-def run(*words: object) -> str:
+def run(*words: object, statuses: Iterable[int] = (0,)) -> str:
     done = subprocess.run([str(word) for word in words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    if done.returncode != 0:
+    if done.returncode not in statuses:
         raise Failure(f"{done.stdout.strip()} (exit code {done.returncode} of {' '.join(map(str, words))})")
     return done.stdout
 
@@ -108,10 +108,11 @@ class Cluster:
             self.stop({member} & self.processes.keys())
             shutil.rmtree(self.data(member))
 
-    def kvctl(self, *words: object, at: Iterable[int] = ()) -> str:
+    def kvctl(self, *words: object, at: Iterable[int] = (), statuses: Iterable[int] = (0,)) -> str:
         tls = [f"--cacert={self.file('ca.crt')}", f"--cert={self.file('root.crt')}", f"--key={self.file('root.key')}"]
         endpoints = ",".join(map(self.url, at or sorted(self.processes)))
-        return run(ROOT / "kv-client/bin/kvctl", f"--endpoints={endpoints}", "--command-timeout=2m", *(tls if self.tls else []), *words)
+        return run(ROOT / "kv-client/bin/kvctl", f"--endpoints={endpoints}", "--command-timeout=2m", *(tls if self.tls else []), *words,
+                   statuses=statuses)
 
     def call(self, member: int, keyspace: str, path: str, request: object, user: str = "root") -> Any:
         return call(f"127.0.0.1:{FIRST_PORT + member}", path, request, self.tls.get(user), keyspace)
@@ -120,8 +121,11 @@ class Cluster:
         self.call(member, keyspace, "/v3/kv/put", {"key": encode(key.encode()), "value": encode(value)})
 
     def keyspaces(self) -> list[Any]:
-        lines = self.kvctl("keyspace", "list", "-w", "json").splitlines()  # Without a majority, there is a warning, too.
-        return list(json.loads(next(line for line in lines if line.startswith("{"))).get("keyspaces", []))
+        said = self.kvctl("keyspace", "list", "-w", "json", statuses=(0, 1))  # Without a majority, it warns and fails.
+        lists = [line for line in said.splitlines() if line.startswith("{")]
+        if not lists:
+            raise Failure(said)
+        return list(json.loads(lists[0]).get("keyspaces", []))
 
     def id_of(self, member: int) -> str:
         return next(line.split(", ")[0] for line in self.kvctl("member", "list").splitlines() if f", n{member}, " in line)

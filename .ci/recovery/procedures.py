@@ -29,7 +29,7 @@ class Procedures:
         self.cluster.start(self.cluster.members, release=release)
         for number, name in enumerate(NAMES):
             self.cluster.kvctl("keyspace", "add", name, f"--replicas={1 if number % 2 else 3}")
-        for name in self.client.acknowledged:
+        for name in [*NAMES, "default"]:
             wait_for(f"{name} to serve", lambda: self.client.write(name))
             self.cluster.call(1, name, "/v3/auth/user/add", {"name": "root", "password": "secret"})
             self.cluster.call(1, name, "/v3/auth/user/grant", {"user": "root", "role": "root"})
@@ -72,8 +72,9 @@ class Procedures:
         self.client.acknowledged = copy.deepcopy(self.in_backup)
         self.cluster.lose(self.cluster.members)
         for member in self.cluster.members:
-            run(KVUTL, "snapshot", "restore", self.backup, *self.cluster.member_flags(member), "--bump-revision=1000000", "--mark-compacted")
+            run(KVUTL, "snapshot", "restore", self.backup, *self.cluster.member_flags(member))
         self.cluster.start(self.cluster.members)
+        self.backup = self.cluster.file("restored.backup")  # The new cluster may not replace the backup of the former one.
 
     def force_new_cluster(self) -> None:
         elsewhere = self.cut_the_power()

@@ -159,6 +159,7 @@ nav:
       - raft-core/docs/architecture.md
       - raft-core/docs/platforms.md
       - raft-core/docs/glossary.md
+      - raft-core/docs/changelog.md
       - raft-core/docs/contributing.md
       - raft-core/testkit/README.md
       - raft-core/course/README.md

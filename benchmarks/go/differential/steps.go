@@ -179,7 +179,7 @@ func restart(swap bool) {
 	servers.OnBoth(func(i int, s *servers.Server) {
 		if swap {
 			os.RemoveAll(s.Dir)
-			if out, err := exec.Command(s.Tool, append([]string{"snapshot", "restore", servers.Both[1-i].Dir + ".db"}, s.Identity()...)...).CombinedOutput(); err != nil {
+			if out, err := exec.Command(s.Tool, append([]string{"snapshot", "restore", servers.Both[1-i].Dir + ".db", "--bump-revision=0"}, s.Identity()...)...).CombinedOutput(); err != nil {
 				servers.Exit(1, "FAILED:", s.Name, "does not restore the other's backup:", string(out))
 			}
 		}

@@ -36,8 +36,9 @@ variable "flags" {
 
 variable "tls" {
   description = <<-END
-    Certificates and keys in PEM, or null for no TLS. All members share the certificates for clients (server) and for each
-    other (peer), so these must be valid for all of them. Backups use the client certificate backup.
+    Certificates and keys in PEM. All members share the certificates for clients (server) and for each other (peer), so
+    these must be valid for all of them. Backups use the client certificate backup. There is no default, because null turns
+    TLS off, and every machine that can reach the members can then read all data.
   END
   type = object({
     client_ca = string
@@ -46,7 +47,6 @@ variable "tls" {
     peer      = object({ cert = string, key = string })
     backup    = object({ cert = string, key = string })
   })
-  default   = null
   sensitive = true
 }
 

@@ -53,12 +53,14 @@ spec:
           command: [java, "@/kvutl", snapshot, restore]
           args:
             - {{ print "/backup/" . | quote }}
+            {{- if contains ".incomplete" . }}
+            - --allow-missing-keyspaces
+            {{- end }}
             - --data-dir=/data/raft-kv
             - --name={{ $name }}-0
             - --initial-advertise-peer-urls={{ include "raft-kv.peerUrl" (list $ (print $name "-0")) }}
             - --initial-cluster={{ $name }}-0={{ include "raft-kv.peerUrl" (list $ (print $name "-0")) }}
             - --initial-cluster-token={{ $name }}.{{ $.Release.Namespace }}
-            - --raise-revision
           resources: {{- include "raft-kv.resources" $ | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /data }

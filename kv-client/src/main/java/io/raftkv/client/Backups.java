@@ -63,7 +63,8 @@ public final class Backups {
     /**
      * The keyspace to restore. A setting that is null is that of the replaced keyspace, or else the default.
      *
-     * @param addedRevisions raises the revision, and compacts up to there; may be 0 or {@link #ABOVE_ALL_REVISIONS}
+     * @param addedRevisions 0 keeps the revision and the history. {@link #ABOVE_ALL_REVISIONS} or a positive number raises the
+     *     revision above all that clients may have seen, and compacts up to there; the number counts only if it is larger than that
      */
     public record Target(
             String name,
@@ -178,7 +179,7 @@ public final class Backups {
         return RestoreKeyspaceRequest.newBuilder()
                 .setSettings(settings)
                 .setBumpRevision(raises ? FALLBACK_BUMP : target.addedRevisions())
-                .setRaiseRevision(raises)
+                .setRaiseRevision(raises || target.addedRevisions() > 0)
                 .setReplace(
                         switch (target.existing()) {
                             case KEEP -> RestoreKeyspaceRequest.Replace.NOTHING;

@@ -122,7 +122,8 @@ final class EndpointChannel implements AutoCloseable {
         if (tls != null) {
             hint = tls.invalidity();
         } else if (!departure.isPossible() && FailureText.isClosedByServer(failure)) {
-            hint = "if this port requires TLS, use https://" + endpoint.authority();
+            hint = "if this port requires TLS, use https://" + endpoint.authority()
+                    + "; otherwise the server may have too many connections";
         }
         return endpoint + ": " + FailureText.of(failure) + (hint.isEmpty() ? "" : "; " + hint);
     }

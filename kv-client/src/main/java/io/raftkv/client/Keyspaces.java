@@ -41,7 +41,8 @@ public final class Keyspaces {
     }
 
     /**
-     * Adds a keyspace. It serves a moment later, and is open to everyone until authentication is enabled in it.
+     * Adds a keyspace. It serves a moment later. If the first one requires users, so does the new one, from its first
+     * request on: it begins with a copy of the users and roles.
      *
      * @param name a DNS label in lower case
      * @param replicas from 1 to 7
@@ -73,7 +74,7 @@ public final class Keyspaces {
 
     /**
      * Like {@link #add(String, int, long, int)}, for a keyspace that begins with a copy of the users and roles of the first
-     * one. If the first one requires users, so does the new one, from its first request on.
+     * one even if that does not require users yet.
      */
     public List<String> addWithAuth(String name, int replicas, long quotaBytes, int requestsPerSecond) {
         var request = SetKeyspaceRequest.newBuilder()
@@ -116,7 +117,7 @@ public final class Keyspaces {
         return change(KeyspacesGrpc.getSetMethod(), request.setDryRun(isDryRun).build());
     }
 
-    /** Deletes a keyspace and all its data. */
+    /** Deletes a keyspace and all its data. Refused while silent machines that are not drained may still be serving it. */
     public List<String> remove(String name) {
         var request = RemoveKeyspaceRequest.newBuilder().setName(name);
         return change(

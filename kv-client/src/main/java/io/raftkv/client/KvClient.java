@@ -483,7 +483,8 @@ public final class KvClient implements AutoCloseable {
 
     /**
      * Saves a backup of the data of one server, in the format of etcd's snapshots. Blocks until it is complete, which
-     * takes as long as the transfer; the request timeout applies only until the server has answered at all.
+     * takes as long as the transfer; the request timeout applies only until the server has answered at all. A raft-kv
+     * server refuses if it has no majority, or if the backup would lack further keyspaces; use {@link #backups} then.
      *
      * @param endpoint one of {@link #endpoints()}
      * @param output receives the backup; not closed
@@ -495,6 +496,12 @@ public final class KvClient implements AutoCloseable {
         var login = connections.login();
         return new SnapshotDownload(endpoint, output)
                 .run(connections.only(endpoint).channel(0), login == null ? "" : Blocking.join(login.token()));
+    }
+
+    /** Empty unless this client has logged in. */
+    String token() {
+        var login = connections.login();
+        return login == null ? "" : login.lastToken();
     }
 
     /** Saves and restores any keyspace. */

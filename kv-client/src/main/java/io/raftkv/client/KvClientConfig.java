@@ -97,9 +97,13 @@ public record KvClientConfig(
      * The same settings for this keyspace. No request is sent to a server that does not confirm the name, such as etcd.
      * If the cluster has no such keyspace, requests are refused with the code {@code NOT_FOUND}.
      *
-     * @throws IllegalArgumentException if the name is neither empty nor a DNS label in lower case
+     * @throws IllegalArgumentException if the name is not a DNS label in lower case. An empty one is refused, because it
+     *     usually comes from an unset variable
      */
     public KvClientConfig withKeyspace(String name) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name of the keyspace is empty; the first one is named default");
+        }
         return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, tls, name);
     }
 

@@ -56,6 +56,11 @@ final class Login {
         return current;
     }
 
+    /** The token of the last login; empty if that has not succeeded. */
+    synchronized String lastToken() {
+        return current != null && current.state() == Future.State.SUCCESS ? current.resultNow() : NONE;
+    }
+
     /** Makes the next request get a new token, unless another one has already done so. */
     synchronized void discard(String outdated) {
         if (current != null && current.state() == Future.State.SUCCESS && outdated.equals(current.resultNow())) {

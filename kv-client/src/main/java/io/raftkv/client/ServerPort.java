@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class ServerPort {
     private static final int MAX_PAGE_BYTES = 16 << 20;
     private static final int MAX_ERROR_BYTES = 1_000;
+
+    /** Less than the time after which a server gives up on a silent client. */
+    private static final int MAX_SILENCE_MILLIS = 2_000;
 
     private final Endpoint endpoint;
     private final @Nullable TlsContext tls;
@@ -53,7 +57,19 @@ public final class ServerPort {
      * @throws IOException if the server does not answer with status 200; the message then ends with the first line of its answer
      */
     public String page(String path) throws IOException {
+        return page(path, "");
+    }
+
+    /** The same as the user of a client, if that client has logged in. Does not wait for a login. */
+    public String page(String path, KvClient client) throws IOException {
+        return page(path, client.token());
+    }
+
+    private String page(String path, String token) throws IOException {
         var connection = open(path);
+        if (!token.isEmpty()) {
+            connection.setRequestProperty("Authorization", token);
+        }
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
                 var body = connection.getErrorStream();
@@ -86,6 +102,20 @@ public final class ServerPort {
         connection.setConnectTimeout(timeoutMillis);
         connection.setReadTimeout(timeoutMillis);
         return connection;
+    }
+
+    /**
+     * Whether the port accepts a connection, and closes it before the client has sent anything. A server does so at its limit on
+     * connections. If it disliked the protocol or a certificate, it would have to read them first.
+     */
+    public boolean closesAtOnce() {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), timeoutMillis);
+            socket.setSoTimeout(Math.min(timeoutMillis, MAX_SILENCE_MILLIS));
+            return socket.getInputStream().read() < 0;
+        } catch (IOException unreachableOrWaiting) {
+            return false;
+        }
     }
 
     /**

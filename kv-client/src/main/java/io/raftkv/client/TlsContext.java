@@ -32,7 +32,9 @@ record TlsContext(
         if (config.serverCheck() == TlsConfig.ServerCheck.OFF) {
             context.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else {
-            config.trustedCa().ifPresent(file -> context.trustManager(new AcceptedCertificates(new PemFile("", file))));
+            context.trustManager(config.trustedCa()
+                    .map(file -> new AcceptedCertificates(new PemFile("", file)))
+                    .orElseGet(AcceptedCertificates::ofJava));
         }
         var own = config.identity().map(files -> identify(context, files)).orElse(null);
         try {

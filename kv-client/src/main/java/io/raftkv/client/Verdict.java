@@ -22,6 +22,9 @@ public enum Verdict {
             // Rejected before any member could execute it.
             Map.entry("etcdserver: no leader", NOT_DONE),
             Map.entry("etcdserver: too many requests", NOT_DONE),
+            Map.entry(
+                    "etcdserver: corrupt cluster; the data of this member is wrong, so use another one, and replace it",
+                    NOT_DONE),
             Map.entry("etcdserver: not capable", NOT_DONE),
             Map.entry("etcdserver: unhealthy cluster", NOT_DONE),
             Map.entry("etcdserver: rpc not supported for learner", NOT_DONE),

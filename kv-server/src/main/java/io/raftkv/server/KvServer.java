@@ -22,7 +22,6 @@ import io.raftkv.server.lifecycle.ThreadShare;
 import io.raftkv.server.machine.FirstMember;
 import io.raftkv.server.machine.FurtherKeyspaces;
 import io.raftkv.server.machine.Monitoring;
-import io.raftkv.server.machine.ReplicaHealth;
 import io.raftkv.server.machine.ThisMachine;
 import io.raftkv.server.maintenance.CertificateExpiry;
 import io.raftkv.server.maintenance.HeapReturn;
@@ -165,10 +164,11 @@ public final class KvServer implements AutoCloseable {
         first.checkForCorruption();
         monitoring.watchPeers(machine, node);
         var further = new FurtherKeyspaces(machine, first, local, budget, parts);
-        var routes = further.routes(first.serve(further.service(), pages(first, further.health(), machine)));
+        var routes = further.routes(first.serve(further.service(), pages(first, further, machine)));
         parts.add(further.shareLeaseTimesOfFirst());
         waitingPorts.close();
         var ports = parts.add(ClientPorts.open(config, routes, budget));
+        ports.register(meters.registry());
         parts.repeatBlocking("diversions", Diversions.INTERVAL, Diversions.INTERVAL, () -> {
             ports.setServing(!routes.updateDiversions());
             return true;
@@ -257,10 +257,11 @@ public final class KvServer implements AutoCloseable {
         return new AdjustableClock(System::nanoTime);
     }
 
-    private static HttpEndpoints pages(FirstMember first, ReplicaHealth health, ThisMachine machine) {
+    private static HttpEndpoints pages(FirstMember first, FurtherKeyspaces further, ThisMachine machine) {
+        var health = further.health();
         var pages = new HashMap<>(first.replica().healthPages(health::troubles));
         pages.put("/version", new VersionPage(Version.API, Version.own(), Commit.id()));
-        pages.put("/metrics", new MetricsPage(machine.meters()));
+        pages.put("/metrics", new MetricsPage(machine.meters(), further::isRoot));
         machine.meters().beforeEachScrape(health::updateMeters);
         if (machine.clock() instanceof AdjustableClock adjustable) {
             pages.put(ClockPage.PATH, new ClockPage(adjustable));

@@ -22,10 +22,10 @@
  *     the configuration file</td></tr>
  * <tr><td>{@code audit}</td><td>the audit log, and the lines about slow requests</td></tr>
  * <tr><td>{@code members}</td><td>the members, from the bootstrap of a cluster to their removal</td></tr>
+ * <tr><td>{@code budget}</td><td>the limit on the memory that is held for clients, and the gauge of their other limits</td></tr>
  * <tr><td>{@code watch}, {@code lease}, {@code lock}, {@code auth}</td><td>as their names say; {@code auth} is about logins
  *     </td></tr>
  * <tr><td>{@code maintenance}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
- * <tr><td>{@code budget}</td><td>the limit on the memory that is held for clients</td></tr>
  * <tr><td>{@code keyspace}</td><td>places and moves the replicas of keyspaces</td></tr>
  * <tr><td>{@code backup.restore}, {@code recovery}</td><td>a new cluster or keyspace from a backup, or from the disks of
  *     stopped servers</td></tr>

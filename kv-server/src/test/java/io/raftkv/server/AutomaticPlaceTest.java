@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Member;
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;
 import io.raftkv.server.config.ClusterStart;
@@ -241,6 +242,33 @@ class AutomaticPlaceTest {
         start(second, ClusterStart.AUTO, List.of(first));
 
         awaitReason(second, "only root can change its members");
+    }
+
+    @Test
+    void aServerJoinsAClusterWithUsersOnlyAfterRootHasAddedIt() throws Exception {
+        servers.start(first, ClusterStart.AUTO, List.of(first));
+        var root = new Credentials("root", "secret");
+        try (var client = TestServers.client(List.of(first))) {
+            TestServers.awaitQuorum(client);
+            client.auth().addUser(root);
+            client.auth().grantRole("root", "root");
+            client.auth().enable();
+        }
+
+        var joining = start(second, ClusterStart.AUTO, List.of(first));
+        awaitReason(second, "kvctl member add " + second.name() + " --peer-urls=" + second.peerUrl());
+        var added = KvctlRun.of(List.of(
+                "--endpoints=" + first.endpoint(),
+                "--command-timeout=60s",
+                "--user=root:secret",
+                "member",
+                "add",
+                second.name(),
+                "--peer-urls=" + second.peerUrl()));
+
+        assertThat(added.code()).as(added.err()).isZero();
+        assertThat(joining.server().identity().clusterId())
+                .isEqualTo(servers.server(first).identity().clusterId());
     }
 
     @Test

@@ -35,6 +35,8 @@ class BackupWithoutALeaderIT {
         cluster.kvctl(1, "keyspace add events").ok();
         await().until(() -> cluster.kvctl(1, "keyspace list").text().contains("events, ready"));
         cluster.kvctl(1, "--keyspace=events put key value").ok();
+        cluster.kvctl(1, "--keyspace=events user add root:p").ok();
+        cluster.kvctl(1, "--keyspace=events auth enable").ok();
         cluster.stop(1); // flushes its store
         Path store = cluster.data(1).resolve("store");
         cluster.copyWhileRunning(1, directory.resolve("before"));
@@ -68,7 +70,7 @@ class BackupWithoutALeaderIT {
                 .containsPattern("events was not saved.*user name is empty"));
 
         try (var files = Files.walk(backups)) {
-            assertThat(files).noneMatch(file -> file.toString().endsWith(".db"));
+            assertThat(files).noneMatch(file -> file.toString().contains(".db"));
         }
     }
 
@@ -99,7 +101,8 @@ class BackupWithoutALeaderIT {
                 "save",
                 file.toString()));
 
-        assertThat(TestServers.kvutl("snapshot status " + file + " -w json").ok())
+        assertThat(TestServers.kvutl("snapshot status " + file + ".incomplete -w json")
+                        .ok())
                 .contains("\"totalKey\":1");
     }
 }

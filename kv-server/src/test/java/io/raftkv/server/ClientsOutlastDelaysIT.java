@@ -39,7 +39,7 @@ class ClientsOutlastDelaysIT {
                 cluster.kvctl(1, "auth enable").ok();
             }
             var clients = IntStream.of(1, 2, 3)
-                    .mapToObj(member -> cluster.client(member, ""))
+                    .mapToObj(member -> cluster.client(member, "default"))
                     .toList();
             var stores = IntStream.of(1, 2, 3)
                     .mapToObj(member -> cluster.server(member).replica().store())

@@ -59,8 +59,8 @@ class ClusterBackupIT {
             cluster.kvctl(2, AS_ROOT + "snapshot save --all-keyspaces " + backup)
                     .ok();
             assertThat(cluster.kvctl(1, AS_ROOT + "snapshot save " + directory.resolve("one.db"))
-                            .ok())
-                    .contains("none of the 3 others");
+                            .failed())
+                    .contains("nothing was saved", "--all-keyspaces");
         }
         assertThat(kvutl("snapshot status " + backup).ok()).contains("solo2: current");
 
@@ -78,7 +78,7 @@ class ClusterBackupIT {
                     .text()
                     .matches("(?s)events, ready, n., n1 n2 n3, default, 5000/s, 3\nsolo1, ready.*"));
 
-            cluster.kvctl(2, AS_ROOT + "keyspace restore copy " + backup.resolve("events.db"))
+            cluster.kvctl(2, AS_ROOT + "keyspace restore --bump-revision=0 copy " + backup.resolve("events.db"))
                     .ok();
             assertFilled(cluster, "copy", "events", "other");
             assertThat(cluster.kvctl(2, AS_ROOT + "keyspace restore events " + backup.resolve("solo1.db"))
@@ -87,7 +87,7 @@ class ClusterBackupIT {
             assertThat(cluster.kvctl(
                                     2,
                                     AS_ROOT + "keyspace restore events " + backup.resolve("solo1.db")
-                                            + " --replace=events")
+                                            + " --replace=events --bump-revision=0")
                             .ok())
                     .contains("replace it");
             await().until(() ->
@@ -189,7 +189,8 @@ class ClusterBackupIT {
     }
 
     private String restore(TestServers cluster, int member) {
-        return "snapshot restore " + backup + " --name=n" + member + " --data-dir=" + cluster.data(member)
+        return "snapshot restore --bump-revision=0 " + backup + " --name=n" + member + " --data-dir="
+                + cluster.data(member)
                 + " --initial-advertise-peer-urls=" + cluster.peerUrl(member) + " --initial-cluster="
                 + cluster.initialCluster();
     }

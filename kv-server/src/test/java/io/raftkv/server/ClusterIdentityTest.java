@@ -55,10 +55,10 @@ class ClusterIdentityTest {
         assertThatThrownBy(() -> identity("n4", "http://d:2380", THREE, "token"))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessage("--name n4 is not in --initial-cluster " + THREE);
-        assertThatThrownBy(() -> identity("n1", "http://other:2380", THREE, "token"))
+        assertThatThrownBy(() -> identity("n1", "http://a:2381", THREE, "token"))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessage("--initial-cluster has n1=http://a:2380, but --initial-advertise-peer-urls is "
-                        + "http://other:2380: they must be the same");
+                        + "http://a:2381: they must be the same, or their hosts must resolve to the same address");
     }
 
     @Test

@@ -29,7 +29,7 @@ class CorruptSurvivorIT {
     }
 
     @Test
-    void onlySurvivorIsUsedWithAWarningIfItHasTheAlarm(@TempDir Path directory) throws IOException {
+    void onlySurvivorWithTheAlarmIsUsedOnlyOnRequest(@TempDir Path directory) throws IOException {
         assertThat(recover(directory, 3))
                 .contains("n1 has the alarm CORRUPT, so its data is probably wrong", "take the log on n1");
     }
@@ -53,7 +53,11 @@ class CorruptSurvivorIT {
                 awaitList(cluster, "n" + machine + "(lost)");
             }
 
-            var said = cluster.kvctl(1, "keyspace recover events --confirm=events");
+            String recover = "keyspace recover events --confirm=events";
+            if (replicas == 3) {
+                assertThat(cluster.kvctl(1, recover).failed()).contains("also the alarm CORRUPT");
+            }
+            var said = cluster.kvctl(1, recover + " --give-up-damaged");
 
             assertThat(said.code()).as(said.text()).isZero();
             return said.text();

@@ -15,7 +15,11 @@ import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.rocksdb.RocksStore;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,10 +66,19 @@ class CorruptionTest {
                     .ignoreExceptionsInstanceOf(KvException.class)
                     .until(() -> client.alarmList().alarms().equals(List.of(new Alarm(id, Alarm.Type.CORRUPT))));
             assertThatThrownBy(() -> client.put("k", "new")).hasMessageContaining("etcdserver: corrupt cluster");
-            assertThat(client.get("k").first()).isNotNull();
             await("a refused backup")
                     .untilAsserted(() -> assertThat(save(damaged).err()).contains("alarm CORRUPT", "corrupt cluster"));
             assertThat(directory.resolve("backup.db")).doesNotExist();
+            try (var both = TestServers.client(List.of(damaged, places.getFirst()))) {
+                for (int i = 0; i < 4; i++) {
+                    assertThat(both.get("k").first().value().toStringUtf8()).isEqualTo("sound");
+                }
+            }
+            assertThat(answerOf(damaged, "kv/range", "{'key':'aw==','serializable':true}"))
+                    .contains("the data of this member is wrong");
+            assertThat(answerOf(damaged, "watch", "{'create_request':{'key':'aw==','start_revision':1}}"))
+                    .contains("error")
+                    .doesNotContain("created");
             assertThat(save(damaged, places.getFirst()).code()).isZero();
 
             servers.stop(damaged);
@@ -75,6 +88,21 @@ class CorruptionTest {
             client.alarmDisarm();
             putAgain(client);
             assertThat(client.alarmList().alarms()).isEmpty();
+        }
+    }
+
+    /** The first line of the answer to a request in JSON. */
+    private static String answerOf(TestServers.Place place, String path, String json) throws IOException {
+        var call = (HttpURLConnection)
+                URI.create(place.clientUrl() + "/v3/" + path).toURL().openConnection();
+        try {
+            call.setDoOutput(true);
+            call.getOutputStream().write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+            var body =
+                    call.getResponseCode() == HttpURLConnection.HTTP_OK ? call.getInputStream() : call.getErrorStream();
+            return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8)).readLine();
+        } finally {
+            call.disconnect();
         }
     }
 

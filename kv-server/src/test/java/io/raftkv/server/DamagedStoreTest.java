@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A store does not read all its files at a start, so a wrong checksum shows only later. */
 class DamagedStoreTest {
@@ -82,6 +84,29 @@ class DamagedStoreTest {
 
             assertThat(server.failure().toCompletableFuture()).isNotDone();
             assertThat(client.get("k9").first()).isNotNull();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"default, store, /health", "events, keyspaces/store, /health?keyspaces=all"})
+    void damageOfTheOnlyCopyMakesItUnhealthyButNotDead(String keyspace, String store, String page) throws Exception {
+        try (var cluster = new TestServers(directory, 1)) {
+            cluster.start(1);
+            cluster.kvctl(1, "keyspace add events --replicas=1").ok();
+            try (var client = cluster.client(1, keyspace)) {
+                fill(client);
+            }
+            assertThat(cluster.page(1, page)).startsWith("200");
+            cluster.stop(1);
+            flipBits(largestTable(cluster.data(1).resolve(store)));
+            cluster.start(1);
+
+            await().untilAsserted(() -> {
+                cluster.kvctl(1, "--command-timeout=5s --keyspace=" + keyspace + " get --prefix k")
+                        .failed();
+                assertThat(cluster.page(1, page)).startsWith("503").contains("damaged");
+            });
+            assertThat(cluster.page(1, "/livez")).startsWith("200");
         }
     }
 

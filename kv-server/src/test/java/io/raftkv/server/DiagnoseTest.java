@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.Watch;
 import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.backup.command.Kvutl;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -63,6 +67,54 @@ class DiagnoseTest {
             await().until(() -> cluster.kvctl(1, "member list").text().contains(cluster.endpoint(2)));
 
             assertThat(cluster.kvctl(1, "diagnose --interval=1ms").text()).doesNotContain("not at its client URL");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void theLimitOnConnectionsIsNamedAsTheCause(String scheme) throws IOException {
+        try (var cluster = new TestServers(copy, 1);
+                var leaked = new Socket()) {
+            var url = scheme + "://" + cluster.endpoint(1);
+            cluster.startWith(
+                    1,
+                    "--max-client-connections=1",
+                    "--listen-client-urls=" + url,
+                    "--advertise-client-urls=" + url,
+                    "--auto-tls=" + scheme.equals("https"));
+            var endpoint = Endpoint.parse(url);
+            leaked.connect(new InetSocketAddress(endpoint.host(), endpoint.port()));
+
+            await().untilAsserted(() -> assertThat(KvctlRun.of(List.of("diagnose", "--endpoints=" + url))
+                            .out())
+                    .anyMatch(line -> line.startsWith("CRITICAL") && line.contains("too many connections"))
+                    .anyMatch(line -> line.contains("raise --max-client-connections"))
+                    .noneMatch(line -> line.contains("TLS")));
+        }
+    }
+
+    @Test
+    void limitsThatAreNearlyReachedAreNamed() throws IOException {
+        var leaked = new ArrayList<Socket>();
+        try (var cluster = new TestServers(copy, 1)) {
+            cluster.startWith(1, "--max-client-connections=100", "--max-watches=1", "--max-open-streams=1");
+            var endpoint = Endpoint.parse(cluster.endpoint(1));
+            while (leaked.size() < 85) {
+                leaked.add(new Socket(endpoint.host(), endpoint.port()));
+            }
+            try (var client = cluster.client(1, "default")) {
+                var unused = client.watch(Watch.of("leaked"));
+
+                await().untilAsserted(() -> assertThat(
+                                cluster.kvctl(1, "diagnose --interval=1ms").text())
+                        .contains(
+                                "% of the connections that it accepts",
+                                "100 % of the watches", "100 % of the streams"));
+            }
+        } finally {
+            for (var socket : leaked) {
+                socket.close();
+            }
         }
     }
 

@@ -110,6 +110,34 @@ class FullDiskTest {
         }
     }
 
+    /** Each change of permissions flushes the store. */
+    @Test
+    void operatorCanLockOutTheUserWhoHasFilledTheDisk() throws Exception {
+        try (var cluster = new TestServers(directory, 1)) {
+            cluster.start(1);
+            cluster.kvctl(1, "user add root:p").ok();
+            cluster.kvctl(1, "auth enable").ok();
+            try (var client = cluster.client(1, "default")) {
+                var value = new byte[VALUE_BYTES];
+                assertThatThrownBy(() -> {
+                            for (int i = 0; i < 1_000; i++) {
+                                random.nextBytes(value);
+                                client.put(Put.of(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(value)));
+                            }
+                        })
+                        .hasMessageContaining("space exceeded");
+
+                for (int i = 0; i < 50; i++) {
+                    client.auth().addRole("writer");
+                    client.auth().deleteRole("writer");
+                }
+
+                assertThat(client.delete(Delete.of(KeyRange.all())).deleted()).isPositive();
+                assertThat(cluster.server(1).failure().toCompletableFuture()).isNotDone();
+            }
+        }
+    }
+
     /** The two followers share the small disk, so they are full at the same time. */
     @ParameterizedTest
     @ValueSource(strings = {"default", "events"})

@@ -136,6 +136,7 @@ class HistoryAndUndoTest {
                 () -> put("race/2", "concurrent"));
 
         assertThat(run.out()).contains("changed_later race/2");
+        assertThat(run.code()).isOne();
         assertThat(contents("race/")).containsExactly("race/1=later", "race/2=concurrent", "race/3=old");
     }
 
@@ -156,6 +157,7 @@ class HistoryAndUndoTest {
                 () -> client.leases().revoke(ending));
 
         assertThat(run.out()).contains("lease_ended lease/2", "lease_ended lease/3");
+        assertThat(run.code()).isOne();
         assertThat(contents("lease/")).containsExactly("lease/1=");
         assertThat(client.get("lease/1").first().lease()).isEqualTo(living);
     }

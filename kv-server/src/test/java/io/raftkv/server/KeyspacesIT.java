@@ -223,7 +223,7 @@ class KeyspacesIT {
     void backupOfAKeyspaceCountsForThatKeyspace(String keyspaceOfClient) throws IOException {
         double before = backupsSent("events");
 
-        client(keyspaceOfClient, places)
+        (keyspaceOfClient.isEmpty() ? first : client(keyspaceOfClient, places))
                 .backups()
                 .snapshot(
                         withoutEvents().endpoint(), "events", Backups.Source.CURRENT, OutputStream.nullOutputStream());
@@ -319,7 +319,12 @@ class KeyspacesIT {
         var without = withoutEvents();
         requireRoot(client("events", places));
         assertThat(read(channel(without, "small.kv.example"))).isEqualTo("small");
+        var small = client("small", places);
+        requireRoot(small);
         requireRoot(first);
+        try (var root = new KvClient(config("small", places).credentials("root", "secret"))) {
+            root.auth().disable();
+        }
         var events = channel(without, "events.kv.example");
         var login = AuthenticateRequest.newBuilder()
                 .setName("root")
@@ -340,12 +345,11 @@ class KeyspacesIT {
 
     @Test
     @Order(11)
-    void newKeyspaceIsSaidToBeOpenUnlessItCopiesTheUsers() {
+    void newKeyspaceRequiresUsersAtEveryMachineFromItsFirstRequestOn() {
         first = new KvClient(config("default", places).credentials("root", "secret"));
         clients.add(first);
-        assertThat(first.keyspaces().dryRun().add("closed", 1, 0)).anyMatch(step -> step.contains("open to everyone"));
 
-        assertThat(first.keyspaces().addWithAuth("closed", 1, 0, 0)).noneMatch(step -> step.contains("open to"));
+        assertThat(first.keyspaces().add("closed", 1, 0)).anyMatch(step -> step.contains("require a user"));
 
         for (var place : places) {
             var anybody = channel(place, "closed.kv.example");
@@ -375,11 +379,13 @@ class KeyspacesIT {
         clients.add(root);
         await().until(() -> {
             root.get("key");
-            return http(place, "GET /metrics", "localhost", "").contains("user=\"root\"");
+            return new ServerPort(place.endpoint(), Optional.empty(), Duration.ofMinutes(1))
+                    .page("/metrics", root)
+                    .contains("user=\"root\"");
         });
         assertThat(http(place, "GET /metrics", "localhost", "")).contains("small");
 
-        assertThat(own.page("/metrics"))
+        assertThat(own.page("/metrics", root))
                 .contains("keyspace=\"events\"", "jvm_memory_used_bytes")
                 .doesNotContain("keyspace=\"small", "small/", "keyspace=\"closed", "user=\"root\"");
     }

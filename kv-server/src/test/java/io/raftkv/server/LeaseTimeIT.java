@@ -28,7 +28,7 @@ class LeaseTimeIT {
                     cluster.kvctl(1, "keyspace add events --replicas=3").code() == 0);
             Map<String, Long> leases = Stream.of("default", "events")
                     .collect(Collectors.toMap(name -> name, name -> grant(cluster, name)));
-            leases.keySet().forEach(keyspace -> {
+            Stream.of("events", "default").forEach(keyspace -> {
                 cluster.kvctl(1, "--keyspace=" + keyspace + " user add root:p").ok();
                 cluster.kvctl(1, "--keyspace=" + keyspace + " auth enable").ok();
             });

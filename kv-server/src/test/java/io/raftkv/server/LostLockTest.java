@@ -146,6 +146,7 @@ class LostLockTest {
                 () -> client.leases().revoke(lease));
 
         assertThat(run.err()).contains("expired or revoked");
+        assertThat(run.code()).isOne();
     }
 
     private Future<KvctlRun> lock(String ttl, String script) {

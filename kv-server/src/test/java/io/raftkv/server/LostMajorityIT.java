@@ -8,11 +8,15 @@ import static org.awaitility.Awaitility.await;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Get;
 import io.raftkv.client.KeyRange;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
 import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LostMajorityIT {
     private static final List<String> KEYSPACES = List.of("default", "events");
     private static final String JOIN = "--initial-cluster-state=join";
+    private static final String LACKS_ELSEWHERE = "can be started, but lacks the keyspaces elsewhere;";
     private static final int WRITES = 20;
 
     @TempDir
@@ -90,12 +95,12 @@ class LostMajorityIT {
         String recover = "recover " + images.resolve("n1") + " --name=n1 --initial-advertise-peer-urls="
                 + cluster.peerUrl(1) + " --data-dir=" + cluster.data(1);
 
-        assertThat(kvutl(recover + " --dry-run").ok())
+        assertThat(kvutl(recover + " --dry-run").failed())
                 .containsPattern(
                         "events: from .*n1, up to entry \\d+ of term \\d+; \\d+ entries were not known to be committed")
                 .contains("elsewhere: NOT RECOVERED");
         assertThat(cluster.data(1)).doesNotExist();
-        kvutl(recover).ok();
+        assertThat(kvutl(recover).failed()).contains(LACKS_ELSEWHERE);
         cluster.start(1);
 
         assertRecovered();
@@ -111,8 +116,8 @@ class LostMajorityIT {
 
         assertThat(kvutl("recover " + directory.resolve("damaged") + " --name=n1 --initial-advertise-peer-urls="
                                 + cluster.peerUrl(1) + " --data-dir=" + cluster.data(1))
-                        .ok())
-                .contains("default: WARNING", "events: WARNING");
+                        .failed())
+                .contains(LACKS_ELSEWHERE, "default: WARNING", "events: WARNING");
         cluster.start(1);
 
         assertRecovered();
@@ -185,7 +190,7 @@ class LostMajorityIT {
         assertRecovered();
         assertThat(links).allMatch(Files::isSymbolicLink);
         try (var former = Files.newDirectoryStream(cluster.data(1), "before-recovery-*")) {
-            assertThat(kvutl("recover --dry-run " + former.iterator().next()).ok())
+            assertThat(kvutl("recover --dry-run " + former.iterator().next()).failed())
                     .contains("events: from")
                     .doesNotContain("damaged");
         }
@@ -230,15 +235,21 @@ class LostMajorityIT {
     @Test
     void backupOfARecoveryRaisesTheRevisionAlikeOnAllMembers() {
         Path backup = directory.resolve("recovered");
-        kvutl("recover " + images.resolve("n1") + " --save=" + backup).ok();
+        assertThat(kvutl("recover " + images.resolve("n1") + " --save=" + backup)
+                        .failed())
+                .contains("no sound data of the keyspaces elsewhere");
+        assertThat(kvutl("snapshot restore " + backup + " --data-dir=" + backup + ".data")
+                        .failed())
+                .contains(LACKS_ELSEWHERE);
         for (int member = 1; member <= 3; member++) {
-            kvutl("snapshot restore %s --name=n%d --initial-advertise-peer-urls=%s --data-dir=%s --initial-cluster=%s"
-                            .formatted(
-                                    backup,
-                                    member,
-                                    cluster.peerUrl(member),
-                                    cluster.data(member),
-                                    cluster.initialCluster()))
+            kvutl(
+                            "snapshot restore %s --name=n%d --initial-advertise-peer-urls=%s --data-dir=%s --initial-cluster=%s --allow-missing-keyspaces"
+                                    .formatted(
+                                            backup,
+                                            member,
+                                            cluster.peerUrl(member),
+                                            cluster.data(member),
+                                            cluster.initialCluster()))
                     .ok();
         }
 
@@ -260,7 +271,7 @@ class LostMajorityIT {
         assertThat(kvutl(recover).failed()).contains("is not empty");
 
         Files.delete(cluster.data(1).resolve("member"));
-        kvutl(recover).ok();
+        assertThat(kvutl(recover).failed()).contains(LACKS_ELSEWHERE);
 
         cluster.start(1);
         assertRecovered();
@@ -277,7 +288,7 @@ class LostMajorityIT {
                                     cluster.peerUrl(member),
                                     cluster.data(member),
                                     members))
-                    .ok();
+                    .failed();
         }
         var first = CompletableFuture.runAsync(
                 () -> cluster.startWith(1, "--force-new-cluster"),
@@ -306,13 +317,23 @@ class LostMajorityIT {
         cluster.startWith(1, "--election-timeout=500");
         Path file = Files.writeString(directory.resolve("last.db"), "an earlier backup");
 
-        assertThat(cluster.kvctl(1, "snapshot save " + file).ok())
-                .contains("WARNING: the snapshot may be stale", "last.db.before-stale-1");
-        assertThat(cluster.kvctl(1, "snapshot save " + file).ok()).doesNotContain("before-stale");
-        assertThat(directory.resolve("last.db.before-stale-1")).hasContent("an earlier backup");
-        assertThat(kvutl("snapshot status " + file + " -w json").ok()).contains("\"totalKey\":" + WRITES);
+        Path ofAnother = Files.writeString(directory.resolve("last.db.incomplete"), "of another member");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(cluster.kvctl(1, "--command-timeout=5s snapshot save " + file)
+                            .failed())
+                    .contains("may be stale, and is kept as " + file + ".incomplete-2:");
+        }
+        assertThat(file).hasContent("an earlier backup");
+        assertThat(ofAnother).hasContent("of another member");
+        assertThat(kvutl("snapshot status " + file + ".incomplete-2 -w json").ok())
+                .contains("\"totalKey\":" + WRITES);
+        try (var client = new KvClient(KvClientConfig.of(cluster.endpoint(1)).requestTimeout(Duration.ofMinutes(1)))) {
+            assertThatThrownBy(() -> client.snapshot(client.endpoints().getFirst(), OutputStream.nullOutputStream()))
+                    .hasMessageContaining("no majority confirms");
+        }
         await().until(() ->
-                cluster.kvctl(1, "--command-timeout=1s keyspace list").text().contains("This is the local state"));
+                cluster.kvctl(1, "--command-timeout=1s keyspace list").failed().contains("This is the local state"));
         await().until(() -> cluster.kvctl(
                         1, "--command-timeout=1s snapshot save --all-keyspaces " + directory.resolve("b"))
                 .failed()

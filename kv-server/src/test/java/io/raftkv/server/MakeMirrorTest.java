@@ -148,12 +148,41 @@ class MakeMirrorTest {
             client.delete("from/1");
 
             var resume = output().lines().toList().getLast().replace("kvctl make-mirror: to resume, add ", "");
+            var forgetful = kvctl(place, "--prefix=from/", "--dest-prefix=to/");
+            assertThat(forgetful.waitFor()).isOne();
+            assertThat(output()).contains("keys that the source lacks, such as to/1;");
+            var ahead = kvctl(place, "--prefix=from/", "--dest-prefix=to/", "--rev=100");
+            assertThat(ahead.waitFor()).isOne();
+            assertThat(output()).contains("the source is only at revision");
+
             var second = kvctl(place, "--prefix=from/", "--dest-prefix=to/", resume);
             try {
                 await().until(() -> contents(client, "to/").equals(List.of("2=two")));
             } finally {
                 second.destroyForcibly().waitFor();
             }
+        }
+    }
+
+    @Test
+    void keysThatOnlyTheDestinationHasNeedMergeButEarlierCopiesDoNot() throws IOException, InterruptedException {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(directory);
+                var client = TestServers.client(List.of(place))) {
+            servers.form(List.of(place));
+            List.of("from/1", "from/2", "to/2", "other/own").forEach(key -> client.put(key, ""));
+
+            for (var flags : List.of(List.of("to/", "false"), List.of("other/", "true"))) {
+                var mirror = kvctl(place, "--prefix=from/", "--dest-prefix=" + flags.get(0), "--merge=" + flags.get(1));
+                try {
+                    await().until(() -> output().contains("now following"));
+                } finally {
+                    mirror.destroyForcibly().waitFor();
+                }
+            }
+
+            assertThat(contents(client, "to/")).containsExactly("1=", "2=");
+            assertThat(contents(client, "other/")).containsExactly("1=", "2=", "own=");
         }
     }
 
@@ -166,9 +195,9 @@ class MakeMirrorTest {
             await().until(() -> KvctlRun.of(List.of(at, "keyspace", "add", "events", "--replicas=1"))
                             .code()
                     == 0);
-            var mirror = kvctl(place, "--keyspace=events", "--rev=100");
+            var mirror = kvctl(place, "--keyspace=events", "--rev=2");
             try {
-                await().until(() -> output().contains("the source is only at revision 1"));
+                await().until(() -> output().contains("following changes from revision 2"));
                 KvctlRun.of(List.of(at, "keyspace", "remove", "events", "--confirm=events"));
                 await().until(() -> !mirror.isAlive());
             } finally {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.ServerPort;
 import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.audit.SlowRequests;
 import io.raftkv.server.config.ServerCommand;
@@ -17,9 +20,11 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +75,47 @@ class ObservedRequestsTest {
                         .isPositive();
             });
             assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+    }
+
+    @Test
+    void withAuthenticationOnlyRootLearnsTheUsersAndAddressesOfClients() throws IOException {
+        try (var server = start("--bcrypt-cost=4")) {
+            kvctl("user", "add", "root:secret");
+            kvctl("user", "add", "ann:secret");
+            kvctl("auth", "enable");
+            kvctl("--user=ann:secret", "member", "list");
+
+            assertThat(metricsFor("")).contains("raftkv_requests_per_second").doesNotContain("\"ann\"", "127.0.0.1");
+            assertThat(metricsFor("ann")).doesNotContain("\"ann\"", "127.0.0.1");
+            await().untilAsserted(() -> {
+                kvctl("--user=ann:secret", "member", "list");
+                assertThat(metricsFor("root")).contains("user=\"ann\"", "address=\"127.0.0.1\"");
+            });
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+    }
+
+    @Test
+    void usersOfAKeyspaceAreHiddenEvenIfDefaultIsOpen() throws IOException {
+        try (var server = start("--bcrypt-cost=4")) {
+            kvctl("keyspace", "add", "events", "--replicas=1");
+            kvctl("--keyspace=events", "user", "add", "root:secret");
+            kvctl("--keyspace=events", "auth", "enable");
+            kvctl("--keyspace=events", "--user=root:secret", "get", "key");
+
+            assertThat(metricsFor("")).contains("keyspace=\"events\"").doesNotContain("events/root");
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+    }
+
+    private String metricsFor(String user) throws IOException {
+        var config = KvClientConfig.of(List.of(place.endpoint())).requestTimeout(Duration.ofMinutes(1));
+        try (var client = new KvClient(user.isEmpty() ? config : config.credentials(user, "secret"))) {
+            if (!user.isEmpty()) {
+                client.status(place.endpoint());
+            } // logs in
+            return new ServerPort(place.endpoint(), Optional.empty(), Duration.ofMinutes(1)).page("/metrics", client);
         }
     }
 

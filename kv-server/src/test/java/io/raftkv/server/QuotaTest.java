@@ -117,6 +117,13 @@ class QuotaTest {
                             .revision();
                 }
                 client.compact(revision);
+                // The versions are freed in the background, which a fast client could outrun.
+                servers.server(place)
+                        .replica()
+                        .store()
+                        .compaction()
+                        .whenFreed(revision)
+                        .join();
             }
             assertThat(client.alarmList().alarms()).isEmpty();
         }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -66,6 +67,7 @@ class RestoreHabitsTest {
     void revisionThatAnEarlierReleaseHasRaisedNeverFalls() throws IOException {
         long microseconds =
                 restore(" --mark-compacted --bump-revision=" + Instant.now().getEpochSecond() + "000000");
+        Files.delete(directory.resolve("backup"));
         cluster.kvctl(1, "snapshot save " + directory.resolve("backup")).ok();
 
         assertThat(List.of(microseconds, restore(" --raise-revision"), restore(" --raise-revision")))

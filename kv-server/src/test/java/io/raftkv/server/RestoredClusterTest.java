@@ -29,6 +29,7 @@ class RestoredClusterTest {
     private void restore(Path snapshot, Place member, TestServers servers) {
         TestSnapshots.restore(
                 snapshot,
+                "--bump-revision=0",
                 "--name=" + member.name(),
                 "--data-dir=" + servers.dataDir(member),
                 "--initial-advertise-peer-urls=" + member.peerUrl(),

@@ -9,6 +9,7 @@ import io.raftkv.raft.sim.SimulatedDisk;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.server.kv.LargeRequests;
+import io.raftkv.server.kv.LocalReads;
 import io.raftkv.server.kv.Proposals;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SpaceQuota;
@@ -45,13 +46,12 @@ public final class SimulatedMember {
     public SimulatedMember(long quotaBytes) {
         quota = new SpaceQuota(quotaBytes, store::sizeInBytes, null);
         replicated = new ReplicatedStore(
-                node,
                 store,
                 new RequestChecker(128),
                 Runnable::run,
                 new LargeRequests(Runnable::run, Long.MAX_VALUE),
                 new Proposals(node, 4_096, quota, Long.MAX_VALUE),
-                CompletableFuture.completedFuture(null));
+                new LocalReads(node));
     }
 
     public Simulation simulation() {

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,13 @@ public final class TimedLog {
     private record Line(long nanos, String text) {}
 
     private final Deque<Line> lines = new ArrayDeque<>();
+    private final UnaryOperator<String> hideSecrets;
     private long characters;
+
+    /** A log that keeps each line as {@code hideSecrets} returns it. Listeners get the original line. */
+    public TimedLog(UnaryOperator<String> hideSecrets) {
+        this.hideSecrets = hideSecrets;
+    }
 
     /** Adds all lines of a stream in the background, each after a prefix. The thread ends with the stream. */
     public Thread follow(InputStream output, String prefix, Consumer<String> listener) {
@@ -56,7 +63,9 @@ public final class TimedLog {
 
     /** Control characters are replaced, because the lines may reach a terminal. */
     public synchronized void add(String text) {
-        String plain = text.replaceAll("\\e\\[[\\d;]*m", "").replaceAll("[\\p{Cc}\\u2028\\u2029&&[^\\t]]", "?");
+        String plain = hideSecrets
+                .apply(text.replaceAll("\\e\\[[\\d;]*m", ""))
+                .replaceAll("[\\p{Cc}\\u2028\\u2029&&[^\\t]]", "?");
         lines.add(new Line(System.nanoTime(), plain));
         characters += plain.length() + 50;
         while (characters > MAX_CHARACTERS) {

@@ -150,7 +150,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         MemoryStore memory = memories.computeIfAbsent(server, id -> new MemoryStore(() -> beforeStep(id)));
         memory.crash();
         var store = new MvccStore(memory, build.storeLimits());
-        stores.put(server, store);
+        StoredStateWatch.checkPermissions(server, stores.put(server, store), store);
         StoredStateWatch.watch(
                 simulation, server, store, () -> isAlive(server, store), () -> unobserved(() -> new MvccStore(memory)));
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));

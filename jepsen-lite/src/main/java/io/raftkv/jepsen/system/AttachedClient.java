@@ -43,6 +43,7 @@ final class AttachedClient implements AutoCloseable {
     private final String server;
     private final Callable<SystemClient> connector;
     private final Duration timeout;
+    private final Secrets secrets;
     private @Nullable Connection connection;
     private boolean isClosed;
     private volatile boolean hasConnected;
@@ -52,7 +53,8 @@ final class AttachedClient implements AutoCloseable {
 
     private record Connection(ExecutorService thread, CompletableFuture<SystemClient> client, AtomicBoolean isNew) {}
 
-    AttachedClient(String server, Callable<SystemClient> connector, Duration timeout) {
+    AttachedClient(String server, Callable<SystemClient> connector, Duration timeout, Secrets secrets) {
+        this.secrets = secrets;
         this.server = server;
         this.connector = connector;
         this.timeout = timeout;
@@ -111,13 +113,13 @@ final class AttachedClient implements AutoCloseable {
         } catch (ExecutionException failed) {
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
             if (cause instanceof Malformed) {
-                throw new HarnessException("the client of " + server + " " + cause.getMessage(), cause);
+                throw new HarnessException(
+                        "the client of " + server + " " + secrets.hide(String.valueOf(cause.getMessage())), cause);
             }
             if (cause instanceof Error) { // such as a failed assertion, which says nothing about the request's outcome
                 throw new HarnessException("the client of " + server + " threw " + cause, cause);
             }
-            String text = ClientProgram.shown(
-                    cause instanceof IOException ? String.valueOf(cause.getMessage()) : cause.toString());
+            String text = shown(cause instanceof IOException ? String.valueOf(cause.getMessage()) : cause.toString());
             return replace(
                     current.client().isCompletedExceptionally() ? new NotDoneException(text) : new IOException(text));
         } catch (TimeoutException | RejectedExecutionException hangs) {
@@ -156,7 +158,7 @@ final class AttachedClient implements AutoCloseable {
             var body =
                     new Body(PlainJson.read(PlainJson.write(answer)) instanceof Map<?, ?> fields ? fields : Map.of());
             String success = request.body().fields().get("type") + "_ok";
-            String error = ClientProgram.shown(Objects.toString(body.fields().get("error"), "no reason given"));
+            String error = shown(Objects.toString(body.fields().get("error"), "no reason given"));
             if (body.is("fail") || body.is("info")) {
                 return new Reply(null, body.is("fail") ? new NotDoneException(error) : new IOException(error));
             } else if (!body.is("ok") && !body.is(success) && !body.is("error")) {
@@ -173,9 +175,13 @@ final class AttachedClient implements AutoCloseable {
             throw new HarnessException(
                     "the client of " + server + " answered "
                             + PlainJson.write(request.body().fields()) + " with "
-                            + ClientProgram.shown(String.valueOf(answer)) + ": " + wrong.getMessage(),
+                            + shown(String.valueOf(answer)) + ": " + wrong.getMessage(),
                     wrong);
         }
+    }
+
+    private String shown(String text) {
+        return ClientProgram.shown(secrets.hide(text));
     }
 
     /** Any other value would equal none that was written, and the servers would be accused of it. */

@@ -41,7 +41,7 @@ final class SystemClients {
     private final SystemServers servers;
     private final ServerAnswers answers;
 
-    private final TimedLog clientLog = new TimedLog();
+    private final TimedLog clientLog;
 
     private final AtomicLong turns = new AtomicLong();
 
@@ -54,12 +54,13 @@ final class SystemClients {
         this.plan = run.plan();
         this.workload = workload;
         this.machines = machines;
+        this.clientLog = new TimedLog(machines.secrets()::hide);
         this.servers = servers;
         TestSpec spec = plan.spec();
         for (int number = 0; number < Math.max(spec.clients(), spec.nodes()); number++) {
             ServerLocation server = machines.places().get(number % spec.nodes());
             var client = new AttachedClient(
-                    server.name(), () -> connect(server), world.system().timeout());
+                    server.name(), () -> connect(server), world.system().timeout(), machines.secrets());
             clients.add(client);
             run.temp().atEnd(client::close);
         }

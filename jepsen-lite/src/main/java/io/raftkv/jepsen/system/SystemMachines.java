@@ -41,6 +41,7 @@ final class SystemMachines {
     private static final List<String> AS_NOBODY = List.of("unshare", "--user", "--map-user=65534", "--map-group=65534");
 
     private final SystemDescription system;
+    private final Secrets secrets;
     private final List<String> portNames;
     private final List<ServerLocation> places = new ArrayList<>();
 
@@ -54,6 +55,7 @@ final class SystemMachines {
     SystemMachines(SystemDescription system, Plan plan, NetworkKind kind, TempDirectory temp) {
         int servers = plan.spec().nodes();
         this.system = system;
+        this.secrets = SystemExport.secretsOf(system);
         this.watchdog = new Watchdog(temp);
         this.portNames = List.copyOf(system.ports().keySet());
         for (int id = 1; id <= servers; id++) {
@@ -78,6 +80,10 @@ final class SystemMachines {
 
     ProcessNetwork network() {
         return network;
+    }
+
+    Secrets secrets() {
+        return secrets;
     }
 
     LoopDisks disks() {
@@ -138,7 +144,7 @@ final class SystemMachines {
     /** Runs such a command without input, and kills it at a {@link ProgressDeadline}. */
     Exit run(List<String> command, ServerLocation server, boolean isOnServer, Duration limit) {
         TestedProcess started = start(command, server, isOnServer, Map.of());
-        var log = new TimedLog();
+        var log = new TimedLog(secrets::hide);
         var output = new ConcurrentLinkedQueue<String>();
         var characters = new AtomicLong();
         Thread reader = log.follow(started.process().getInputStream(), "", line -> {

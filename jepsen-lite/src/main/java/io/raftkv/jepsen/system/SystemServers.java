@@ -97,7 +97,7 @@ final class SystemServers implements ServerProcesses {
         this.setsClocks = setsClocks;
         this.random = new Random(seed);
         this.onLeaders = onLeaders;
-        ids().forEach(id -> logs.put(id, new TimedLog()));
+        ids().forEach(id -> logs.put(id, new TimedLog(machines.secrets()::hide)));
     }
 
     @Override
@@ -484,7 +484,7 @@ final class SystemServers implements ServerProcesses {
                         .filter(program -> program.matches("[\\w.-]+|/(usr|opt)/.*"))
                         .distinct()
                         .map(program -> List.of(program, "--version"));
-        return commands.map(command -> String.join(" ", command) + ":" + outputOf(command))
+        return commands.map(command -> machines.secrets().hide(String.join(" ", command)) + ":" + outputOf(command))
                 .collect(Collectors.joining("\n"));
     }
 

@@ -23,8 +23,8 @@ final class DrilledMistakes {
                     "inbox closed after install",
                     "raft-core",
                     "raft.node.snapshot.SnapshotLoop",
-                    "submit(incoming::reopen);",
-                    "submit(incoming::close);"),
+                    "incoming.reopen();",
+                    "incoming.close();"),
             bug(
                     "durable index survives truncation",
                     "raft-core",
@@ -47,8 +47,8 @@ final class DrilledMistakes {
                     "no answer to non members",
                     "raft-core",
                     "raft.host.ReplicaHandle",
-                    "return isClosed ? 0 : host != null ? host : nonMembers.getOrDefault(server, 0L);",
-                    "return isClosed || host == null ? 0 : host;"),
+                    "host != null ? host : nonMembers.getOrDefault(server, 0L);",
+                    "host == null ? 0 : host;"),
             bug(
                     "watch resumes after first event",
                     "kv-client",

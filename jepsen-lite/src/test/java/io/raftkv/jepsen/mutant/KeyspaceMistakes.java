@@ -48,7 +48,11 @@ final class KeyspaceMistakes {
                     ofServer(
                             "keyspace.LocalReplica",
                             "suffer(keyspace, whyItIsAbsent().stored(), now);",
-                            "site.create(replica);")),
+                            "site.create(replica);"),
+                    ofCore(
+                            "node.interceptor.WipedServerGuard",
+                            "participants.addOwnNonce(new SecureRandom().nextLong());",
+                            "")),
             Mutant.of(
                     "a move removes the old voter before the new one votes",
                     trial("drain"),

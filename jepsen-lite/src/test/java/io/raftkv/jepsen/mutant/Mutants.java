@@ -48,6 +48,11 @@ final class Mutants {
                     .foundBy(5),
             Mutant.of(Mistakes.VOTE_NOT_FORCED, Trial.of("register", "primaries+kill"), 10)
                     .foundBy(2),
+            Mutant.of(
+                    "a crash takes a member back to older permissions",
+                    Trial.of("auth", "kill"),
+                    3,
+                    ofServer("state.MvccStore", "if (changesPermissions(nextAuth)) {", "if (false) {")),
             // Reads.
             Mutant.of(Mistakes.READ_JOINS_ROUND, Trial.of("register", "slow-farewell.txt"), 10),
             Mutant.of(Mistakes.READ_WITHOUT_ROUND, Trial.of("register", "clock-freeze+partition-one"), 10)
@@ -59,8 +64,8 @@ final class Mutants {
                     5,
                     ofCore(
                             "node.pipeline.Applier",
-                            "boolean ready = next.readIndex() <= appliedIndex;",
-                            "boolean ready = true;")),
+                            "!holdsReaders && next.readIndex() <= appliedIndex",
+                            "!holdsReaders")),
             Mutant.of(Mistakes.LEASE_TOO_LONG, Trial.of("register", "slow-leader.txt"), 10)
                     .in(LEASES),
             Mutant.of(Mistakes.LEASE_STARTS_LATE, Trial.of("register", "late-answers.txt"), 3)

@@ -26,8 +26,8 @@ final class RandomFileBugs {
                     new Replacement(
                             "raft-core",
                             "io.raftkv.raft.node.pipeline.ApplyQueue",
-                            "fetching = false;\n        if (!entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {",
-                            "if (!entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {\n            fetching = false;")),
+                            "fetching = false;\n        if (!installing && !entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {",
+                            "if (!installing && !entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {\n            fetching = false;")),
             // An unused token stays valid sixty times as long as --auth-token-ttl says.
             Mutant.of(
                     "the lifetime of simple tokens is read in minutes",

@@ -175,7 +175,11 @@ final class ServiceMistakes {
                     "a member keeps its former users and roles after a snapshot",
                     Trial.DRAWN,
                     1,
-                    ofServer("state.MvccStore", "auth = AuthRecords.read(received);", "")),
+                    ofServer("state.MvccStore", "auth = null;", "var former = auth;"),
+                    ofServer(
+                            "state.MvccStore",
+                            "auth = AuthRecords.read(view);\n                state =",
+                            "auth = former;\n state =")),
             Mutant.of(
                     "a read of a recently written key needs no right",
                     Trial.DRAWN,

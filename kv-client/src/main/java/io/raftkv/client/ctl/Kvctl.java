@@ -114,6 +114,7 @@ public final class Kvctl {
                         true) // The last one wins, as with etcdctl: scripts add to an alias's flags.
                 .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
                 .setErr(errors)
+                .setExecutionStrategy(Kvctl::execute)
                 .setParameterExceptionHandler(Kvctl::badUsage)
                 .setExecutionExceptionHandler(Kvctl::failed)
                 .execute(FlagOrder.afterCommand(command, line.words()));
@@ -186,6 +187,15 @@ public final class Kvctl {
         all.put("version", VersionCommand::new);
         all.put("help", CommandLine.HelpCommand::new);
         return all;
+    }
+
+    private static int execute(CommandLine.ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
+        }
+        new TargetCheck(parsed, System.getenv()).run();
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     private static int badUsage(ParameterException e, String[] args) {

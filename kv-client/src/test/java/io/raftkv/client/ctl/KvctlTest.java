@@ -472,7 +472,7 @@ class KvctlTest {
     void typingErrorInAnInteractiveWatchDoesNotEndIt() {
         input = "put a b\nwatch\nwatch --nope a\nwatch \"a\n".getBytes(StandardCharsets.UTF_8);
 
-        assertThat(run("watch", "--interactive")).isZero();
+        assertThat(run("watch", "--interactive")).isOne();
 
         assertThat(err.toString(StandardCharsets.UTF_8).lines())
                 .hasSize(4)

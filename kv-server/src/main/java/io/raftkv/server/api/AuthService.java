@@ -49,6 +49,7 @@ import java.util.function.Supplier;
 public final class AuthService extends AuthGrpc.AuthImplBase {
     private final AuthRequests accounts;
     private final Logins logins;
+    private final KeyspacesService keyspaces;
     private final Supplier<ResponseHeader> headers;
 
     /**
@@ -56,9 +57,11 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
      *
      * @param headers creates a header with this member's current revision
      */
-    public AuthService(AuthRequests accounts, Logins logins, Supplier<ResponseHeader> headers) {
+    public AuthService(
+            AuthRequests accounts, Logins logins, KeyspacesService keyspaces, Supplier<ResponseHeader> headers) {
         this.accounts = accounts;
         this.logins = logins;
+        this.keyspaces = keyspaces;
         this.headers = headers;
     }
 
@@ -87,9 +90,13 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> observer) {
-        change(
-                InternalRequest.newBuilder().setAuthEnable(request),
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build(),
+        var caller = Authentication.caller();
+        Responses.send(
+                keyspaces.enableAuth(
+                        () -> accounts.change(InternalRequest.newBuilder().setAuthEnable(request), caller)),
+                enabled -> AuthEnableResponse.newBuilder()
+                        .setHeader(enabled.getHeader())
+                        .build(),
                 observer);
     }
 

@@ -9,7 +9,6 @@ import io.raftkv.client.proto.raftkv.LogRequest;
 import io.raftkv.client.proto.raftkv.LogResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.admission.Responses;
-import io.raftkv.server.auth.AuthCopy;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -23,27 +22,27 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     private final RaftNode<?> node;
     private final MaintenanceService maintenance;
     private final MaintenanceService first;
-    private final AuthCopy firstUsers;
+    private final boolean copiesAuth;
     private final Supplier<Map<Long, Long>> nonces;
 
     /**
      * Serves a replica.
      *
      * @param first the service of the first keyspace, which may be {@code maintenance}
-     * @param firstUsers a snapshot without them would be open to everyone when it is restored
+     * @param copiesAuth whether the keyspace begins with the users of the first one; a snapshot without them would be open to everyone when it is restored
      * @param nonces those of the cluster's bootstrap
      */
     public BackupService(
             RaftNode<?> node,
             MaintenanceService maintenance,
             MaintenanceService first,
-            AuthCopy firstUsers,
+            boolean copiesAuth,
             Supplier<Map<Long, Long>> nonces) {
         this.nonces = nonces;
         this.first = first;
         this.node = node;
         this.maintenance = maintenance;
-        this.firstUsers = firstUsers;
+        this.copiesAuth = copiesAuth;
     }
 
     @Override
@@ -53,7 +52,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
                     .withDescription("this replica has not received any data yet")
                     .asRuntimeException());
         } else {
-            maintenance.snapshot(request.getAllowStale(), firstUsers.isMissing(), first, observer);
+            maintenance.snapshot(request.getAllowStale(), copiesAuth, first, observer);
         }
     }
 

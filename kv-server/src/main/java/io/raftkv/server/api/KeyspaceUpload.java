@@ -11,17 +11,16 @@ import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.backup.restore.BackupException;
-import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
+import io.raftkv.server.keyspace.KeyspaceAdmin.Prepared;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,8 +45,8 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         @Nullable
         Path fileFor(long bytes);
 
-        /** Fills a new store, durably, and returns its id. */
-        long prepare(Path snapshot, StoreRestore how) throws BackupException;
+        /** Fills a new store, durably. It requires users if the snapshot or the first keyspace does. */
+        Prepared prepare(Path snapshot, StoreRestore how) throws BackupException;
 
         /** Deletes a store. */
         void discard(long id);
@@ -123,7 +122,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         if (first == null) {
             throw invalid("the request is empty");
         }
-        KeyspacePlan plan = admin.restore(first, 0).join();
+        KeyspacePlan plan = admin.restore(first, null).join();
         if (first.getBytes() < 0 || first.getBumpRevision() < 0 || first.getBumpRevision() > Revision.MAX_MAIN) {
             throw invalid("the size, or the number by which the revision is raised, is out of range");
         }
@@ -142,7 +141,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         }
     }
 
-    private long prepare(RestoreKeyspaceRequest first) throws StatusException, IOException, InterruptedException {
+    private Prepared prepare(RestoreKeyspaceRequest first) throws StatusException, IOException, InterruptedException {
         Path file = site.fileFor(first.getBytes());
         if (file == null) {
             throw Status.FAILED_PRECONDITION
@@ -152,8 +151,9 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         }
         try {
             receive(first, file);
-            long floor = first.getRaiseRevision() ? RevisionFloor.at(Instant.now()) : 0;
-            return site.prepare(file, new StoreRestore(StoreRestore.AuthPolicy.KEPT, first.getBumpRevision(), floor));
+            boolean raises = first.getRaiseRevision() || first.getBumpRevision() > 0;
+            var raise = raises ? StoreRestore.Raise.NOW : StoreRestore.Raise.NEVER;
+            return site.prepare(file, new StoreRestore(StoreRestore.AuthPolicy.KEPT, raise, first.getBumpRevision()));
         } catch (BackupException unusable) {
             throw invalid(String.valueOf(unusable.getMessage()).replace(file.toString(), "the file"));
         } finally {
@@ -179,18 +179,18 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         }
     }
 
-    private KeyspacePlan add(RestoreKeyspaceRequest request, long store) throws StatusException {
+    private KeyspacePlan add(RestoreKeyspaceRequest request, Prepared store) throws StatusException {
         try {
             if (call.isCancelled()) {
-                site.discard(store);
+                site.discard(store.id());
                 throw Status.CANCELLED.asException();
             }
             return admin.restore(request, store).join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof CatalogException || failed.getCause() instanceof KvException) {
-                site.discard(store);
+                site.discard(store.id());
             } else {
-                site.discardUnlessListed(store);
+                site.discardUnlessListed(store.id());
             }
             throw failed;
         }

@@ -23,6 +23,7 @@ import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The service {@code raftkv.Keyspaces}. Every keyspace tells its name, and only the first one manages the others. */
@@ -47,6 +48,11 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     /** The service of another keyspace. */
     public static KeyspacesService of(String name) {
         return new KeyspacesService(name, null, null);
+    }
+
+    /** Enables authentication in this keyspace for the current call. The first one {@linkplain KeyspaceAdmin#enableAuth may refuse}. */
+    <T> CompletableFuture<T> enableAuth(Supplier<CompletableFuture<T>> enable) {
+        return admin == null ? enable.get() : admin.as(Authentication.caller()).enableAuth(enable);
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.raftkv.server.api;
 
+import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.client.ctl.backup.SnapshotLabel;
 import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
@@ -43,12 +46,15 @@ import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The implemented part of etcd's Maintenance service. Only Alarm and MoveLeader need a quorum. */
+/** The implemented part of etcd's Maintenance service. Only Alarm, Snapshot and MoveLeader need a quorum. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private final RaftNode<KvResult> node;
@@ -56,11 +62,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final ReplicatedStore replicated;
     private final StoreHashes hashes;
     private final Alarms alarms;
+    private final Supplier<Map<Long, Long>> nonces;
     private final SnapshotSender snapshots;
 
     /**
      * Serves requests about this member.
      *
+     * @param nonces those of the cluster's bootstrap
      * @param registry receives the meters for backups
      */
     public MaintenanceService(
@@ -69,7 +77,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             ReplicatedStore replicated,
             StoreHashes hashes,
             Alarms alarms,
+            Supplier<Map<Long, Long>> nonces,
             MeterRegistry registry) {
+        this.nonces = nonces;
         this.node = node;
         this.store = store;
         this.replicated = replicated;
@@ -90,7 +100,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     private EtcdDatabase database(FrozenStore frozen) {
         var status = node.status();
-        return new EtcdDatabase(frozen, status.term(), status.configuration().voters());
+        var label =
+                new SnapshotLabel(store.header().getClusterId(), frozen.state().appliedIndex(), nonces.get());
+        return new EtcdDatabase(frozen, status.term(), status.configuration().voters(), label);
     }
 
     @Override
@@ -159,10 +171,36 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 observer);
     }
 
-    /** Sends a backup of this member's data in etcd's format, followed by its SHA-256 digest. Needs no quorum. */
+    /**
+     * Sends a backup of this member's data in etcd's format, followed by its SHA-256 digest. The response cannot say that the backup
+     * is stale or lacks keyspaces, so the call fails in these cases.
+     */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-        snapshot(/* allowsStale= */ true, /* needsUsers= */ false, this, observer);
+        snapshots.send(
+                (ServerCallStreamObserver<SnapshotResponse>) observer,
+                ResponseMemory.current(),
+                confirmCurrency().exceptionally(noMajority -> SnapshotSender.Currency.STALE),
+                currency -> {
+                    if (currency == SnapshotSender.Currency.STALE) {
+                        throw incomplete("no majority confirms that this member has all acknowledged writes");
+                    }
+                    if (!store.catalog().keyspaces().isEmpty()) {
+                        throw incomplete("a snapshot of default would lack the further keyspaces");
+                    }
+                    requireSoundData();
+                    return null;
+                });
+    }
+
+    private static StatusException incomplete(String reason) {
+        return Status.FAILED_PRECONDITION
+                .withDescription("etcdserver: " + reason + "; use 'kvctl snapshot save --all-keyspaces'")
+                .asException();
+    }
+
+    private CompletableFuture<SnapshotSender.Currency> confirmCurrency() {
+        return node.read().thenApply(index -> SnapshotSender.Currency.CONFIRMED);
     }
 
     /**
@@ -178,7 +216,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             MaintenanceService ofUsers,
             StreamObserver<SnapshotResponse> observer) {
         var caller = Authentication.caller();
-        var confirmed = node.read().thenApply(index -> SnapshotSender.Currency.CONFIRMED);
+        var confirmed = confirmCurrency();
         snapshots.send(
                 (ServerCallStreamObserver<SnapshotResponse>) observer,
                 ResponseMemory.current(),
@@ -192,8 +230,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     }
                     var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
                     try {
-                        if (whole != null && ofUsers == this) {
-                            new Access(whole.store().auth(), caller).requireRoot();
+                        if (currency == SnapshotSender.Currency.STALE && ofUsers == this) {
+                            requireRoot(whole, caller);
                         }
                         if (needsUsers
                                 && (whole == null ? store : whole.store())
@@ -228,11 +266,21 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             if (whole == null && status.appliedIndex() < status.lastLogIndex()) {
                 node.read().join();
             }
-            new Access((whole == null ? store : whole.store()).auth(), caller).requireRoot();
+            requireRoot(whole, caller);
         } catch (CompletionException noMajority) {
             throw new IOException(
                     "the permission cannot be checked while default changes its leader; try again", noMajority);
         }
+    }
+
+    /** The log of a member that has never caught up may end long before the cluster got its users. */
+    private void requireRoot(@Nullable WholeLog whole, Caller caller) throws IOException, KvException {
+        var latest = whole == null ? store : whole.store();
+        if (!replicated.hasCaughtUp() && !latest.hasAnnounced(node.status().self())) {
+            throw new IOException(
+                    "this member has never caught up, so it cannot check permissions; use another member, or stop it and use 'kvutl recover --save'");
+        }
+        new Access(latest.auth(), caller).requireRoot();
     }
 
     private @Nullable WholeLog wholeLog() throws IOException {

@@ -156,7 +156,8 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                     states.forEach((server, state) -> answer.addReplicasBuilder()
                             .setServer(server)
                             .setIsCurrent(state.isCurrent())
-                            .addAllAlarms(state.alarms()));
+                            .addAllAlarms(state.alarms())
+                            .setRequiresUser(state.requiresUser()));
                     return answer.build();
                 },
                 observer);

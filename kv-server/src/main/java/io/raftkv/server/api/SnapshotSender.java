@@ -1,6 +1,7 @@
 package io.raftkv.server.api;
 
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -52,7 +53,7 @@ final class SnapshotSender {
     interface Completion {
         /** Returns null if the store itself is all that can be sent. */
         @Nullable
-        WholeLog complete(Currency currency) throws IOException, KvException;
+        WholeLog complete(Currency currency) throws IOException, KvException, StatusException;
     }
 
     private final MvccStore store;
@@ -149,6 +150,9 @@ final class SnapshotSender {
             call.onError(Status.DEADLINE_EXCEEDED
                     .withDescription("etcdserver: the snapshot was abandoned because its client reads too slowly")
                     .asRuntimeException());
+        } catch (StatusException refused) {
+            failed.increment();
+            call.onError(refused);
         } catch (IOException e) {
             failed.increment();
             call.onError(Status.UNAVAILABLE

@@ -3,6 +3,7 @@ package io.raftkv.server.backup;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.client.ctl.backup.SnapshotLabel;
 import io.raftkv.server.bbolt.BoltFile;
 import io.raftkv.server.bbolt.Entries;
 import io.raftkv.server.state.FrozenStore;
@@ -20,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of a store as an etcd of version 3.5 stores them, which all later versions can read. An etcd 3.4 ignores
@@ -29,6 +31,12 @@ public final class EtcdDatabase {
     private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
 
     private final NavigableMap<String, Entries> buckets = new TreeMap<>();
+    private final byte[] label;
+
+    /** The database of this store, without a label. */
+    public EtcdDatabase(FrozenStore store, long term, Collection<Long> voters) {
+        this(store, term, voters, null);
+    }
 
     /**
      * The database of this store.
@@ -36,7 +44,8 @@ public final class EtcdDatabase {
      * @param term the term of the last applied log entry, or a later one
      * @param voters the ids of the voting members
      */
-    public EtcdDatabase(FrozenStore store, long term, Collection<Long> voters) {
+    public EtcdDatabase(FrozenStore store, long term, Collection<Long> voters, @Nullable SnapshotLabel label) {
+        this.label = label == null ? new byte[0] : label.encode();
         for (var empty : new String[] {Buckets.ALARM, Buckets.CLUSTER, Buckets.MEMBERS, Buckets.MEMBERS_REMOVED}) {
             buckets.put(empty, Entries.NONE);
         }
@@ -82,7 +91,7 @@ public final class EtcdDatabase {
 
     /** The file with this database, whose size is then known. Reads no values. */
     public BoltFile toFile() throws IOException {
-        return BoltFile.of(buckets);
+        return BoltFile.of(buckets).withText(SnapshotLabel.OFFSET, label);
     }
 
     /** Writes a file. Returns its SHA-256 digest, which follows it in a snapshot. */

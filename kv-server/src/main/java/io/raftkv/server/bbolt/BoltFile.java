@@ -19,8 +19,10 @@ public final class BoltFile {
     private final NavigableMap<String, Entries> buckets;
     private final long root;
     private final long pages;
+    private final byte[] firstPageEnd;
 
-    private BoltFile(NavigableMap<String, Entries> buckets, long root, long pages) {
+    private BoltFile(NavigableMap<String, Entries> buckets, long root, long pages, byte[] firstPageEnd) {
+        this.firstPageEnd = firstPageEnd;
         this.buckets = buckets;
         this.root = root;
         this.pages = pages;
@@ -34,7 +36,14 @@ public final class BoltFile {
     public static BoltFile of(NavigableMap<String, Entries> buckets) throws IOException {
         var pages = new PageWriter(null, META_PAGES);
         long root = write(buckets, pages);
-        return new BoltFile(new TreeMap<>(buckets), root, pages.next());
+        return new BoltFile(new TreeMap<>(buckets), root, pages.next(), new byte[0]);
+    }
+
+    /** The same file with a text in the first page, of which bbolt uses only the first 80 bytes. */
+    public BoltFile withText(int offset, byte[] text) {
+        var end = new byte[PAGE_BYTES - offset];
+        System.arraycopy(text, 0, end, 0, text.length);
+        return new BoltFile(buckets, root, pages, end);
     }
 
     /** The size of the file. */
@@ -87,6 +96,9 @@ public final class BoltFile {
                 .putLong(pages)
                 .putLong(page); // the transaction
         meta.putLong(BoltFormat.checksum(meta));
+        if (page == 0) {
+            System.arraycopy(firstPageEnd, 0, bytes, PAGE_BYTES - firstPageEnd.length, firstPageEnd.length);
+        }
         return bytes;
     }
 }

@@ -31,6 +31,12 @@ public record Assignment(long server, long machine, Stage stage, String trouble,
         return !trouble.isEmpty();
     }
 
+    /** Whether its machine may have entries of it. Those of a damaged replica can often still be read. */
+    public boolean mayHaveData() {
+        Trouble kind = Trouble.of(trouble);
+        return stage != Stage.PLANNED && kind != Trouble.MISSING && kind != Trouble.NEVER_USED;
+    }
+
     /** Whether it is being removed. */
     public boolean isLeaving() {
         return !whyLeaving.isEmpty();

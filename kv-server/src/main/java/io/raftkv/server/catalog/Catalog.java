@@ -127,7 +127,8 @@ public final class Catalog {
     }
 
     /**
-     * The keyspaces that need their replica on a machine, because their other voters that work are no majority.
+     * The keyspaces that need their replica on a machine, because their other voters that work are no majority. A damaged
+     * replica counts, because it may be the last copy.
      *
      * @param remains which other machines stay in the cluster
      */
@@ -135,10 +136,7 @@ public final class Catalog {
         return keyspaces.values().stream()
                 .filter(keyspace -> {
                     Assignment there = keyspace.replicaOn(machine);
-                    return there != null
-                            && keyspace.votes(there)
-                            && there.stage() != Assignment.Stage.PLANNED
-                            && !there.isLost();
+                    return there != null && keyspace.votes(there) && there.mayHaveData();
                 })
                 .filter(keyspace -> !keyspace.isMajority(other -> other.machine() != machine
                         && !other.isLost()

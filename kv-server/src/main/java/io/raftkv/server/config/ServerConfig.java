@@ -142,7 +142,7 @@ public record ServerConfig(
     /**
      * This server's entry in {@code --initial-cluster}. A server that has data does not need one.
      *
-     * @throws StartRefusedException if the entry is missing or has another peer URL
+     * @throws StartRefusedException if the entry is missing, or its peer URL leads elsewhere than the advertised one
      */
     public InitialMember ownEntry() {
         var own = cluster.members().stream()
@@ -150,11 +150,34 @@ public record ServerConfig(
                 .findFirst()
                 .orElseThrow(() -> new StartRefusedException(
                         "--name " + name + " is not in --initial-cluster " + printed(cluster.members())));
-        if (!peer.advertise().equals(List.of(own.peerUrl()))) {
+        if (!isOwn(own)) {
             throw new StartRefusedException("--initial-cluster has " + own + ", but --initial-advertise-peer-urls is "
-                    + printed(peer.advertise()) + ": they must be the same");
+                    + printed(peer.advertise())
+                    + ": they must be the same, or their hosts must resolve to the same address");
         }
         return own;
+    }
+
+    /** The peer URLs in {@code --initial-cluster}, except for those of this server. */
+    public List<Url> otherPeerUrls() {
+        return cluster.members().stream()
+                .filter(member -> !isOwn(member))
+                .map(InitialMember::peerUrl)
+                .toList();
+    }
+
+    /** This server's peer URL: as in {@code --initial-cluster} if that leads to the advertised one, which is used otherwise. */
+    public Url ownPeerUrl() {
+        return cluster.members().stream()
+                .filter(this::isOwn)
+                .map(InitialMember::peerUrl)
+                .findFirst()
+                .orElse(peer.advertise().getFirst());
+    }
+
+    private boolean isOwn(InitialMember member) {
+        return peer.advertise().contains(member.peerUrl())
+                || (member.name().equals(name) && peer.advertise().stream().anyMatch(member.peerUrl()::isAliasOf));
     }
 
     private static String printed(List<?> values) {

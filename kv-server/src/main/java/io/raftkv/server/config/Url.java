@@ -6,8 +6,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param port 0 to listen on a port that the system chooses
  */
 public record Url(Scheme scheme, String host, int port) {
+
+    /** Java's URI rejects some names that DNS and Docker allow, such as {@code kv_1} and {@code kv.1a}. Digits alone are no name. */
+    private static final Pattern HOST_NAME = Pattern.compile("//(?![\\d.]+:)(?:[\\w-]++\\.?)++:");
 
     /** Whether connections use TLS. */
     public enum Scheme {
@@ -39,8 +44,7 @@ public record Url(Scheme scheme, String host, int port) {
             throw refused(flag, text, "Unix sockets are not supported: use http://host:port");
         }
         try {
-            // Java's URI rejects underscores in host names, but DNS and Docker allow them.
-            var uri = new URI(text.replace('_', 'u'));
+            var uri = new URI(HOST_NAME.matcher(text).replaceFirst("//host:"));
             boolean bare = uri.getRawPath() != null
                     && uri.getRawPath().matches("/?")
                     && uri.getRawUserInfo() == null
@@ -97,6 +101,27 @@ public record Url(Scheme scheme, String host, int port) {
             throw new StartRefusedException(
                     flag + " " + this + ": the host name cannot be resolved; use an address of this machine", unknown);
         }
+    }
+
+    /**
+     * Whether both URLs have the same port, and their hosts have an address in common, as a short and a full name do. Ignores the
+     * schemes. If the hosts are spelled differently, it looks them up, which may block.
+     */
+    public boolean sharesAddressWith(Url other) {
+        try {
+            return port == other.port
+                    && (host.equalsIgnoreCase(other.host)
+                            || !Collections.disjoint(
+                                    List.of(InetAddress.getAllByName(host)),
+                                    List.of(InetAddress.getAllByName(other.host))));
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
+    }
+
+    /** Whether both URLs have the same scheme, and {@link #sharesAddressWith share an address}. */
+    public boolean isAliasOf(Url other) {
+        return scheme == other.scheme && sharesAddressWith(other);
     }
 
     /** Whether this is the address of all interfaces, to which other machines cannot connect. */

@@ -32,12 +32,18 @@ import io.raftkv.server.proto.CatalogAnswer;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC. They
@@ -50,7 +56,22 @@ public final class KeyspaceAdmin {
     private static final int LONGEST_QUOTATION = 64;
 
     /** A change, and what it will lead to. */
-    private record Decision(CatalogChange change, List<String> steps) {}
+    private record Decision(CatalogChange change, List<String> steps, boolean addsOpenKeyspace) {
+        Decision(CatalogChange change, List<String> steps) {
+            this(change, steps, false);
+        }
+    }
+
+    /** Whose users the store of a restored keyspace requires. */
+    public enum Users {
+        OF_SNAPSHOT,
+        OF_FIRST_KEYSPACE,
+        /** It is open to everyone. */
+        NONE
+    }
+
+    /** A store that this machine has filled from a snapshot. */
+    public record Prepared(long id, Users users) {}
 
     private final FirstKeyspace first;
     private final ClusterVersion level;
@@ -79,31 +100,37 @@ public final class KeyspaceAdmin {
         return new KeyspaceAdmin(first, survey, level, client);
     }
 
-    /** Adds a keyspace. It serves a moment later. */
+    /** Adds a keyspace. It serves a moment later. If the first one requires users, it begins with a copy of them. */
     public CompletableFuture<KeyspacePlan> add(AddKeyspaceRequest request) {
         var settings = SetKeyspaceRequest.newBuilder()
                 .setName(request.getName())
                 .setReplicas(request.getReplicas())
                 .setQuotaBytes(request.getQuotaBytes())
                 .setDryRun(request.getDryRun());
-        return add(settings.build(), /* copiesAuth= */ false);
+        return add(settings.build(), /* asksForCopy= */ false);
     }
 
-    /** Adds a keyspace that begins with the users and roles of the first one. */
+    /** Adds a keyspace that begins with the users and roles of the first one, even if that requires none. */
     public CompletableFuture<KeyspacePlan> addWithAuth(SetKeyspaceRequest request) {
-        return level.hasReached(ClusterVersion.ALL_CHECKED).thenCompose(all -> {
-            refuseIf(!all, "some members run a version that cannot copy users to a keyspace; upgrade them first");
-            return add(request, /* copiesAuth= */ true);
-        });
+        return add(request, /* asksForCopy= */ true);
     }
 
-    private CompletableFuture<KeyspacePlan> add(SetKeyspaceRequest request, boolean copiesAuth) {
+    private CompletableFuture<KeyspacePlan> add(SetKeyspaceRequest request, boolean asksForCopy) {
+        return level.hasReached(ClusterVersion.ALL_CHECKED).thenCompose(canCopy -> add(request, asksForCopy, canCopy));
+    }
+
+    private CompletableFuture<KeyspacePlan> add(SetKeyspaceRequest request, boolean asksForCopy, boolean canCopy) {
         int replicas = request.getReplicas() == 0 ? DEFAULT_REPLICAS : request.getReplicas();
         int rate = request.getRate();
-        var change = copiesAuth
-                ? Changes.addWithAuth(request.getName(), replicas, request.getQuotaBytes(), rate)
-                : Changes.add(request.getName(), replicas, request.getQuotaBytes(), rate);
         return decide(request.getDryRun(), layout -> {
+            var auth = first.store().auth();
+            boolean copiesAuth = asksForCopy || auth.isEnabled();
+            refuseIf(
+                    copiesAuth && !canCopy,
+                    "some members run a version that cannot copy users to a keyspace; upgrade them first");
+            var change = copiesAuth
+                    ? Changes.addWithAuth(request.getName(), replicas, request.getQuotaBytes(), rate)
+                    : Changes.add(request.getName(), replicas, request.getQuotaBytes(), rate);
             Layout next = layout.after(change);
             requireMachines(layout, replicas);
             var steps = new ArrayList<String>();
@@ -111,12 +138,8 @@ public final class KeyspaceAdmin {
             if (rate != 0) {
                 steps.add(request.getName() + ": " + describeRate(rate));
             }
-            var auth = first.store().auth();
             if (copiesAuth) {
                 steps.add(request.getName() + ": " + describeCopy(auth));
-            } else if (auth.isEnabled()) {
-                steps.add(request.getName() + ": WARNING: it is open to everyone, although default requires users;"
-                        + " enable authentication in it, or add it with --copy-auth instead");
             }
             if (request.getDryRun()) {
                 long group = keyspace(next, request.getName()).group();
@@ -126,7 +149,7 @@ public final class KeyspaceAdmin {
                             + " added, so the choice may differ");
                 }
             }
-            return new Decision(change, steps);
+            return new Decision(change, steps, /* addsOpenKeyspace= */ !auth.isEnabled());
         });
     }
 
@@ -135,7 +158,7 @@ public final class KeyspaceAdmin {
         return level.hasReached(ClusterVersion.KEYSPACE_SETTINGS).thenCompose(all -> {
             refuseIf(!all, "some members run a version that cannot change or limit a keyspace; upgrade them first");
             return request.getAdd()
-                    ? add(request, /* copiesAuth= */ false)
+                    ? add(request, /* asksForCopy= */ false)
                     : decide(request.getDryRun(), layout -> configure(layout, request));
         });
     }
@@ -208,6 +231,7 @@ public final class KeyspaceAdmin {
     public CompletableFuture<KeyspacePlan> remove(RemoveKeyspaceRequest request) {
         return decide(request.getDryRun(), layout -> {
             Keyspace keyspace = keyspace(layout, request.getName());
+            requireNoSilentWrites(layout, keyspace, "may still be serving it");
             String machines = keyspace.replicas().stream()
                     .map(replica -> layout.nameOf(replica.machine()))
                     .collect(Collectors.joining(", "));
@@ -216,6 +240,18 @@ public final class KeyspaceAdmin {
                     List.of(keyspace.name() + ": remove it"
                             + (machines.isEmpty() ? "" : ", and delete its data on " + machines)));
         });
+    }
+
+    private static void requireNoSilentWrites(Layout layout, Keyspace keyspace, String danger) {
+        var silent = layout.silentWithWrites(keyspace).stream()
+                .map(layout::nameOf)
+                .sorted()
+                .toList();
+        refuseIf(
+                !silent.isEmpty(),
+                "keyspace " + keyspace.name() + " has replicas on machines that do not answer, and " + danger + ": "
+                        + String.join(", ", silent) + ". Start or reconnect them. If they are lost for good, first run"
+                        + " 'kvctl keyspace drain --no-wait MACHINE' for each");
     }
 
     /** Begins to move a replica. A move to the machine that a replica is leaving cancels that move. */
@@ -295,25 +331,45 @@ public final class KeyspaceAdmin {
     /**
      * Adds a keyspace whose only initial member is on this machine.
      *
-     * @param origin the id of the store that has its data; 0 to only check the request
+     * @param store has its data; null to only check the request
      */
-    public CompletableFuture<KeyspacePlan> restore(RestoreKeyspaceRequest request, long origin) {
-        return ifAllCanRecover(() -> decide(origin == 0, layout -> restore(layout, request, origin)));
+    public CompletableFuture<KeyspacePlan> restore(RestoreKeyspaceRequest request, @Nullable Prepared store) {
+        boolean replaces = store != null && request.getReplace() != RestoreKeyspaceRequest.Replace.NOTHING;
+        boolean recovers = request.getReplace() == RestoreKeyspaceRequest.Replace.WITHOUT_MAJORITY;
+        return ifAllCanRecover(() -> withLayout(layout -> layout)
+                .thenCompose(layout -> askMachines(replaces ? survey : ReplicaSurvey.NOBODY, layout, recovers))
+                .thenCompose(states -> decide(store == null, layout -> restore(layout, request, store, states))));
     }
 
-    private Decision restore(Layout layout, RestoreKeyspaceRequest request, long origin) {
+    private Decision restore(
+            Layout layout,
+            RestoreKeyspaceRequest request,
+            @Nullable Prepared store,
+            Map<Long, ReplicaSurvey.State> states) {
         var wanted = request.getSettings();
         String name = wanted.getName();
         long self = first.node().status().self();
         Keyspace old = request.getReplace() == RestoreKeyspaceRequest.Replace.NOTHING
                 ? null
                 : layout.catalog().named(name);
+        if (old != null && request.getReplace() != RestoreKeyspaceRequest.Replace.ANY) {
+            // The catalog learns of a machine's return only after a moment.
+            refuseIf(
+                    layout.hasMajority(old) || statesOf(old, states).anyMatch(ReplicaSurvey.State::isCurrent),
+                    "keyspace " + name + " "
+                            + (layout.reliesOnLeavingReplica(old)
+                                    ? Planner.mayBeStuck(name)
+                                    : "has a majority, so it needs no recovery"));
+            requireNoSilentWrites(layout, old, "may have its latest writes");
+        }
+        boolean isOpen = store != null && store.users() == Users.NONE;
         refuseIf(
-                request.getReplace() != RestoreKeyspaceRequest.Replace.ANY && old != null && layout.hasMajority(old),
-                "keyspace " + name + " "
-                        + (old != null && layout.reliesOnLeavingReplica(old)
-                                ? Planner.mayBeStuck(name)
-                                : "has a majority, so it needs no recovery"));
+                isOpen && first.store().auth().isEnabled(),
+                "authentication was enabled during the restore of " + name + "; run it again");
+        refuseIf(
+                isOpen && old != null && requiresUser(old, states),
+                "keyspace " + name + " has authentication, but the snapshot has none; to open it to everyone, first run"
+                        + " 'kvctl --keyspace " + name + " auth disable' or remove the keyspace");
         if (old == null && layout.catalog().named(name) != null) {
             throw new CatalogException(
                     CatalogException.Kind.ALREADY_EXISTS,
@@ -332,7 +388,7 @@ public final class KeyspaceAdmin {
                                 ? wanted.getRate()
                                 : layout.catalog().rateOf(old.group()),
                         List.of(self))
-                .setOrigin(origin)
+                .setOrigin(store == null ? 0 : store.id())
                 .setReplaces(old == null ? 0 : old.group());
         var change = CatalogChange.newBuilder().setRestore(restore).build();
         var unused = layout.after(change);
@@ -343,10 +399,72 @@ public final class KeyspaceAdmin {
                 List.of(name + ": " + (old == null ? "add it" : "replace it") + " with the restored data on "
                         + layout.nameOf(self)
                         + (replicas == 1 ? "" : ", and copy that until it has " + replicas + " replicas")));
-        if (first.store().auth().isEnabled()) {
-            steps.add(name + ": it has only the users of the snapshot, and is open to everyone if that requires none");
+        if (store == null ? first.store().auth().isEnabled() : store.users() == Users.OF_FIRST_KEYSPACE) {
+            steps.add(name + ": " + (store == null ? "if" : "because")
+                    + " the snapshot has no authentication, replace its users and"
+                    + " roles by those of default, and require a user");
         }
-        return new Decision(change, steps);
+        return new Decision(change, steps, isOpen);
+    }
+
+    /**
+     * Enables authentication in the first keyspace, unless that would leave another one open to everyone.
+     *
+     * @param enable makes the change
+     */
+    public <T> CompletableFuture<T> enableAuth(Supplier<CompletableFuture<T>> enable) {
+        return withLayout(layout -> layout)
+                .thenCompose(before -> requireUsersIn(before, before.catalog().keyspaces(), "")
+                        .thenCompose(checked -> enable.get())
+                        .thenCompose(enabled -> first.requests()
+                                .read(() -> new Layout(first.store().catalog(), first.machineNames()))
+                                .thenCompose(after -> requireUsersIn(
+                                        after,
+                                        after.catalog().keyspaces().stream()
+                                                .filter(added ->
+                                                        before.catalog().keyspace(added.group()) == null)
+                                                .toList(),
+                                        "authentication is now enabled in default, but "))
+                                .thenApply(checked -> enabled)));
+    }
+
+    private CompletableFuture<Void> requireUsersIn(Layout layout, Collection<Keyspace> keyspaces, String beginning) {
+        return askMachines(keyspaces.isEmpty() ? ReplicaSurvey.NOBODY : survey, layout, /* confirm= */ true)
+                .thenAccept(states -> {
+                    var open = keyspaces.stream()
+                            .filter(keyspace -> !requiresUser(keyspace, states))
+                            .map(keyspace -> keyspace.name()
+                                    + (statesOf(keyspace, states).findAny().isEmpty() ? " (no replica answers)" : ""))
+                            .sorted()
+                            .toList();
+                    refuseIf(
+                            !open.isEmpty(),
+                            beginning + "these keyspaces would stay open to everyone: " + String.join(", ", open)
+                                    + ". Run 'kvctl --keyspace NAME user add root' and 'kvctl --keyspace NAME auth enable'"
+                                    + " for each, and then try again");
+                });
+    }
+
+    /** By a replica that is current, if there is one. */
+    private static boolean requiresUser(Keyspace keyspace, Map<Long, ReplicaSurvey.State> states) {
+        return statesOf(keyspace, states)
+                .max(Comparator.comparing(ReplicaSurvey.State::isCurrent)
+                        .thenComparing(ReplicaSurvey.State::requiresUser))
+                .filter(ReplicaSurvey.State::requiresUser)
+                .isPresent();
+    }
+
+    private static Stream<ReplicaSurvey.State> statesOf(Keyspace keyspace, Map<Long, ReplicaSurvey.State> states) {
+        return keyspace.replicas().stream()
+                .map(replica -> states.get(replica.server()))
+                .filter(Objects::nonNull);
+    }
+
+    /** Leaves out the machines that are known to be silent, because their answers would time out. */
+    private static CompletableFuture<Map<Long, ReplicaSurvey.State>> askMachines(
+            ReplicaSurvey survey, Layout layout, boolean confirm) {
+        return survey.ask(
+                layout.members().stream().filter(Machine::isUp).map(Machine::id).toList(), confirm);
     }
 
     /** Finds out whether a machine may go down now. */
@@ -381,12 +499,7 @@ public final class KeyspaceAdmin {
                 : List.of(keyspace(layout, request.getName()));
         var plan = Planner.plan(layout, group -> true, Planner.COPIES_AT_ONCE);
         var asked = request.getWithAlarms() && !keyspaces.isEmpty() ? survey : ReplicaSurvey.NOBODY;
-        return asked.ask(
-                        layout.members().stream()
-                                .filter(Machine::isUp)
-                                .map(Machine::id)
-                                .toList(),
-                        /* confirm= */ false)
+        return askMachines(asked, layout, /* confirm= */ false)
                 .thenApply(states -> new StatusReport(layout, plan, states).of(keyspaces));
     }
 
@@ -398,13 +511,16 @@ public final class KeyspaceAdmin {
                             .build();
                     return isDryRun
                             ? CompletableFuture.completedFuture(plan)
-                            : record(decided.change()).thenApply(recorded -> plan);
+                            : record(decided).thenApply(recorded -> plan);
                 });
     }
 
-    private CompletableFuture<Void> record(CatalogChange change) {
-        var request = InternalRequest.newBuilder().setChangeCatalog(change).build();
-        return level.proposeAs(caller, request, CatalogAnswer.class).thenAccept(CatalogException::throwIfRefused);
+    private CompletableFuture<Void> record(Decision decided) {
+        var request =
+                InternalRequest.newBuilder().setChangeCatalog(decided.change()).build();
+        // Without a user, the entry is refused if authentication has been enabled since the decision.
+        var author = decided.addsOpenKeyspace() && caller.kind() == Caller.Kind.CLIENT ? Caller.ANONYMOUS : caller;
+        return level.proposeAs(author, request, CatalogAnswer.class).thenAccept(CatalogException::throwIfRefused);
     }
 
     private <T> CompletableFuture<T> withLayout(Function<Layout, T> question) {

@@ -107,6 +107,23 @@ final class Layout {
                 && 2 * staying.stream().filter(this::works).count() <= staying.size();
     }
 
+    /**
+     * The silent machines that may have acknowledged writes which no working replica of a keyspace has, or may still be
+     * acknowledging some. If the working replicas are part of every majority, there are none. A drained machine does not count,
+     * because an operator has given up its replicas.
+     */
+    List<Long> silentWithWrites(Keyspace keyspace) {
+        // During a move, the group may count other voters than the catalog does.
+        boolean mayBeOutvoted =
+                keyspace.isMoving() ? !hasMajority(keyspace) : keyspace.isMajority(replica -> !works(replica));
+        return keyspace.replicas().stream()
+                .filter(replica -> mayBeOutvoted && replica.mayHaveData())
+                .map(this::machineOf)
+                .filter(machine -> isMember(machine.id()) && !machine.isUp() && !machine.draining())
+                .map(Machine::id)
+                .toList();
+    }
+
     /** How many replicas are being copied to their machines. */
     long copies() {
         return copies;

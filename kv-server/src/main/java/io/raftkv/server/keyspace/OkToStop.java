@@ -49,8 +49,15 @@ record OkToStop(Layout layout, Configuration first, LongPredicate isCurrent, lon
 
     private @Nullable String obstacleIn(Keyspace keyspace) {
         Assignment here = keyspace.replicaOn(machine);
-        if (here == null || here.isLost()) {
+        if (here == null) {
             return null;
+        }
+        if (here.isLost()) {
+            return returns || !here.mayHaveData() || keyspace.isMajority(other -> isCurrent.test(other.server()))
+                    ? null
+                    : "its replica on " + layout.nameOf(machine)
+                            + " cannot run, but may have the only copy of the latest"
+                            + " writes; recover, restore or remove the keyspace first";
         }
         // The group may already count a vote of which the catalog does not know.
         for (Assignment replica : keyspace.staying()) {

@@ -16,8 +16,9 @@ public interface ReplicaSurvey {
      *
      * @param isCurrent whether it votes, and a majority has confirmed that it has all committed entries
      * @param alarms the kinds of the alarms of its keyspace
+     * @param requiresUser whether authentication is enabled in its store; false if its release does not tell
      */
-    record State(boolean isCurrent, List<String> alarms) {}
+    record State(boolean isCurrent, List<String> alarms, boolean requiresUser) {}
 
     /**
      * Asks without blocking.

@@ -10,19 +10,49 @@ import java.util.concurrent.Executor;
 /** Decides when this member's store may be read, and runs the reads. Thread-safe. */
 public final class LocalReads {
     private final RaftNode<?> node;
-    private final CompletableFuture<?> caughtUp;
+    private volatile boolean hasCaughtUp;
 
-    /** {@code caughtUp} completes when this member has caught up after its start. */
-    LocalReads(RaftNode<?> node, CompletableFuture<?> caughtUp) {
+    /** Never fails. After a crash, a store begins with an earlier state, and clients should not see time go backwards. */
+    private final CompletableFuture<?> afterReplay;
+
+    /**
+     * For a node that has just started. Serializable reads wait until it has applied all that is committed now, or until a linearizable
+     * read would time out.
+     *
+     * @param hasCaughtUp whether the store shows that this member {@linkplain ReplicatedStore#hasCaughtUp has caught up} in an earlier run
+     */
+    public LocalReads(RaftNode<?> node, boolean hasCaughtUp) {
         this.node = node;
-        this.caughtUp = caughtUp;
+        this.hasCaughtUp = hasCaughtUp;
+        this.afterReplay = noteCaughtUp(node.read()).handle((index, noLeader) -> null);
+    }
+
+    /** For a store that is known to be up to date. */
+    public LocalReads(RaftNode<?> node) {
+        this.node = node;
+        this.hasCaughtUp = true;
+        this.afterReplay = CompletableFuture.completedFuture(null);
+    }
+
+    /** See {@link ReplicatedStore#hasCaughtUp}. */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     /** See {@link ReplicatedStore#linearize}. */
     CompletableFuture<Long> linearize() {
         return isStalled(node)
                 ? CompletableFuture.failedFuture(new RaftException.TimedOut("this member lacks committed entries"))
-                : node.read(RequestTimes.ofRead());
+                : noteCaughtUp(node.read(RequestTimes.ofRead()));
+    }
+
+    private CompletableFuture<Long> noteCaughtUp(CompletableFuture<Long> read) {
+        return hasCaughtUp
+                ? read
+                : read.thenApply(index -> {
+                    hasCaughtUp = true;
+                    return index;
+                });
     }
 
     /**
@@ -40,9 +70,9 @@ public final class LocalReads {
                         || !node.diskStall().isZero());
     }
 
-    /** A serializable read sees what this member has applied, once it has caught up after its start. */
+    /** A serializable read sees what this member has applied, once it has caught up. */
     <T> CompletableFuture<T> read(boolean isSerializable, Executor threads, Read<T> read) {
-        CompletableFuture<?> readable = isSerializable ? caughtUp : linearize();
+        CompletableFuture<?> readable = isSerializable && hasCaughtUp ? afterReplay : linearize();
         return readable.thenCompose(done -> readOn(threads, read));
     }
 

@@ -55,34 +55,27 @@ public final class ReplicatedStore {
     public ReplicatedStore(
             RaftNode<KvResult> node, MvccStore store, RequestChecker checker, int maxRequestBytes, Executor readers) {
         this(
-                node,
                 store,
                 checker,
                 readers,
                 new LargeRequests(readers, Long.MAX_VALUE),
                 new Proposals(node, maxRequestBytes, SpaceQuota.NONE, Long.MAX_VALUE),
-                CompletableFuture.completedFuture(null));
+                new LocalReads(node));
     }
 
     /**
      * The store of this member.
      *
      * @param readers runs reads, so that a long read delays neither the applier nor a connection
-     * @param caughtUp serializable reads wait for it, and it must not fail. After a crash, a store starts from an earlier state and
-     *     replays the log, and clients should not see time go backwards
      */
     public ReplicatedStore(
-            RaftNode<KvResult> node,
             MvccStore store,
             RequestChecker checker,
             Executor readers,
             LargeRequests large,
             Proposals proposals,
-            CompletableFuture<?> caughtUp) {
-        this(
-                new Shared(store, checker, readers, large, proposals, new LocalReads(node, caughtUp)),
-                null,
-                Caller.MEMBER);
+            LocalReads reads) {
+        this(new Shared(store, checker, readers, large, proposals, reads), null, Caller.MEMBER);
     }
 
     private ReplicatedStore(Shared shared, @Nullable SessionTicket ticket, Caller caller) {
@@ -244,6 +237,14 @@ public final class ReplicatedStore {
      */
     public CompletableFuture<Long> linearize() {
         return shared.reads.linearize();
+    }
+
+    /**
+     * Whether this member has ever applied everything that was committed. Until then, its store is a state from the cluster's past, whose
+     * permissions may be long out of date, so clients must not read it.
+     */
+    public boolean hasCaughtUp() {
+        return shared.reads.hasCaughtUp();
     }
 
     /** A permission that a caller needs. */

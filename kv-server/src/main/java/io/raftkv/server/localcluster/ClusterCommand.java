@@ -280,7 +280,7 @@ public final class ClusterCommand implements Callable<Integer> {
     int watch() {
         String address = supervisor().page().toString();
         out.println(address);
-        ExplorerPage.open(address);
+        ExplorerPage.open(address, dataDir.resolve("live.html"));
         return OK;
     }
 

@@ -130,10 +130,7 @@ public final class FirstMember {
         }
         bootstrap.started(identity);
 
-        boolean isFirstStart = initialMembers != null;
-        var opened = isFirstStart
-                ? Replica.openFirstTime(settings, resources, node, store)
-                : Replica.open(settings, resources, node, store);
+        var opened = Replica.open(settings, resources, node, store);
         parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, List.of(node)));
         ThisMachine.flushRegularly(rocks::flushIfSpaceAllows, parts);
         new DiskUse(config.dataDir())

@@ -28,6 +28,7 @@ import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.lifecycle.ThreadShare;
 import io.raftkv.server.maintenance.PeerHashSurvey;
 import io.raftkv.server.members.Pause;
+import io.raftkv.server.observe.HttpPage;
 import io.raftkv.server.replica.Hosting;
 import io.raftkv.server.replica.Replica;
 import io.raftkv.server.replica.ReplicaResources;
@@ -133,7 +134,7 @@ public final class FurtherKeyspaces {
         this.service = new KeyspacesService(admin, prepared);
         machine.discovery().open(admin, health);
         catalog.store().onCatalogChange(this::followCatalog);
-        var unused = catalog.node().read().whenComplete((index, noLeader) -> caughtUp());
+        var unused = table.beginFirstLook().thenRun(this::caughtUp);
         this.control = parts.add(ControlPlane.start(
                 environment,
                 catalog,
@@ -283,6 +284,24 @@ public final class FurtherKeyspaces {
     /** Lets operators manage the keyspaces. */
     public KeyspacesService service() {
         return service;
+    }
+
+    /**
+     * Whether the client of a page has the role root for a keyspace: in the first one if that requires users, and otherwise in the keyspace
+     * itself.
+     *
+     * @param keyspace empty for the first
+     */
+    public boolean isRoot(HttpPage.Credentials client, String keyspace) {
+        return (keyspace.isEmpty() || first.replica().store().auth().isEnabled())
+                ? first.replica().isRoot(client)
+                : replicasOf(keyspace).stream().anyMatch(replica -> replica.isRoot(client));
+    }
+
+    private synchronized List<Replica> replicasOf(String keyspace) {
+        return running.keySet().stream()
+                .filter(replica -> replica.settings().keyspace().equals(keyspace))
+                .toList();
     }
 
     public ReplicaHealth health() {

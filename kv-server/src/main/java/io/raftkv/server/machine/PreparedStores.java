@@ -4,13 +4,19 @@ import io.raftkv.server.api.KeyspaceUpload;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.keyspace.KeyspaceAdmin.Prepared;
+import io.raftkv.server.keyspace.KeyspaceAdmin.Users;
+import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.permissions.AuthChanges;
 import io.raftkv.server.store.rocksdb.SharedRocks;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,11 +59,22 @@ final class PreparedStores implements KeyspaceUpload.Site {
     }
 
     @Override
-    public long prepare(Path snapshot, StoreRestore how) throws BackupException {
+    public Prepared prepare(Path snapshot, StoreRestore how) throws BackupException {
         long id = random.nextLong(Long.MIN_VALUE, 0);
         try (var empty = rocks.get().store(id)) {
-            how.fill(empty, snapshot, maxValueBytes);
-            return id;
+            var ofFirst = first.store().auth();
+            var users = new AtomicReference<>(Users.NONE);
+            how.fill(empty, snapshot, maxValueBytes, ofSnapshot -> {
+                if (ofSnapshot.isEnabled()) {
+                    users.set(Users.OF_SNAPSHOT);
+                } else if (ofFirst.isEnabled()) {
+                    // Anybody could have added the snapshot's users, so none of them is kept.
+                    users.set(Users.OF_FIRST_KEYSPACE);
+                    return AuthChanges.copiedAt(ClusterIdentity.RESTORED_INDEX, ofFirst);
+                }
+                return ofSnapshot;
+            });
+            return new Prepared(id, Objects.requireNonNull(users.get()));
         } catch (BackupException | RuntimeException e) {
             discard(id);
             throw e;

@@ -67,13 +67,15 @@ public final class ReplicaHealth implements ReplicaSurvey {
                         .register(registry)));
     }
 
-    /** The keyspaces besides the first that cannot take writes, with the reasons. Knows the alarms of local replicas only. */
+    /** The keyspaces besides the first that cannot take writes or are damaged, with the reasons. Knows the alarms and damage of local replicas only. */
     public SortedMap<String, String> troubles() {
         var troubles = new TreeMap<String, String>();
         first.conditions().forEach((name, condition) -> {
             Replica replica = local.get(name);
             if (condition.equals("no_majority")) {
                 troubles.put(name, "no majority");
+            } else if (replica != null && replica.store().isDamaged()) {
+                troubles.put(name, "damaged files");
             } else if (replica != null && !alarmsOf(replica).isEmpty()) {
                 troubles.put(name, "ALARM " + String.join(" ", alarmsOf(replica)));
             }
@@ -104,8 +106,12 @@ public final class ReplicaHealth implements ReplicaSurvey {
     private CompletableFuture<?> askHere(boolean confirm, Map<Long, State> states) {
         return CompletableFuture.allOf(local.values().stream()
                 .map(replica -> (confirm ? isCurrent(replica.node()) : CompletableFuture.completedFuture(false))
-                        .thenAccept(isCurrent ->
-                                states.put(replica.node().status().self(), new State(isCurrent, alarmsOf(replica)))))
+                        .thenAccept(isCurrent -> states.put(
+                                replica.node().status().self(),
+                                new State(
+                                        isCurrent,
+                                        alarmsOf(replica),
+                                        replica.store().auth().isEnabled()))))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -122,8 +128,9 @@ public final class ReplicaHealth implements ReplicaSurvey {
                 var answer = machine.peers().replicas(url, confirm);
                 if (answer.getClusterId() == machine.identity().clusterId() && answer.getMemberId() == id) {
                     answer.getReplicasList()
-                            .forEach(each ->
-                                    states.put(each.getServer(), new State(each.getIsCurrent(), each.getAlarmsList())));
+                            .forEach(each -> states.put(
+                                    each.getServer(),
+                                    new State(each.getIsCurrent(), each.getAlarmsList(), each.getRequiresUser())));
                     return;
                 }
             } catch (PeerClient.NoAnswerException silent) {
@@ -139,11 +146,13 @@ public final class ReplicaHealth implements ReplicaSurvey {
     private void believeCatalog(long id, Url url, Map<Long, State> states) {
         if (machine.peers().confirmedSurvey(List.of(url)).values().stream()
                 .anyMatch(answer -> answer.getMemberId() == id)) {
-            states.put(id, new State(true, List.of()));
+            states.put(id, new State(true, List.of(), /* requiresUser= */ false));
             for (Keyspace keyspace : first.store().catalog().keyspaces()) {
                 Assignment there = keyspace.replicaOn(id);
                 if (there != null) {
-                    states.put(there.server(), new State(keyspace.votes(there) && !there.isLost(), List.of()));
+                    states.put(
+                            there.server(),
+                            new State(keyspace.votes(there) && !there.isLost(), List.of(), /* requiresUser= */ false));
                 }
             }
         }

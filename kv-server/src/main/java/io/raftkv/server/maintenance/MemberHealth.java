@@ -52,6 +52,9 @@ public record MemberHealth(RaftNode<?> node, MvccStore store) implements HealthP
 
     @Override
     public Health corruption() {
+        if (store.isDamaged()) {
+            return new Health("the files of this member's store are damaged, so some reads fail");
+        }
         return store.alarms().has(AlarmType.CORRUPT) ? new Health("ALARM CORRUPT") : Health.GOOD;
     }
 

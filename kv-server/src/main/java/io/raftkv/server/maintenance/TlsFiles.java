@@ -1,5 +1,6 @@
 package io.raftkv.server.maintenance;
 
+import io.raftkv.raft.tls.AcceptedCertificates;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.PemFile;
 import io.raftkv.raft.transport.PeerSecurity;
@@ -8,6 +9,9 @@ import io.raftkv.server.config.Flag;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.TlsFlags;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -132,11 +136,36 @@ record TlsFiles(
                         + " members require; issue it again with that usage";
             }
             // Clients may have a different CA than the server, but members usually share theirs.
-            return !port.equals(CLIENT) && !isSignedByOneOf(trusted, identity)
-                    ? file.path() + " (" + file.setting() + ") is not signed by an authority of --peer-trusted-ca-file"
-                    : "";
+            if (port.equals(CLIENT)) {
+                return "";
+            }
+            return isSignedByOneOf(trusted, identity)
+                    ? refusalByMembers(identity)
+                    : file.path() + " (" + file.setting() + ") is not signed by an authority of --peer-trusted-ca-file";
         } catch (IllegalArgumentException | CertificateParsingException unusable) {
             return String.valueOf(unusable.getMessage());
+        }
+    }
+
+    /** Empty also for a chain that is not valid now, because its dates have warnings of their own. */
+    private String refusalByMembers(Identity identity) {
+        var members = new AcceptedCertificates(caCertificates.orElseThrow());
+        var presented = identity.chain().toArray(X509Certificate[]::new);
+        try {
+            for (var certificate : chain()) {
+                certificate.checkValidity();
+            }
+            if (connects) {
+                members.checkClientTrusted(presented, "UNKNOWN");
+            }
+            if (port.equals(PEER)) {
+                members.checkServerTrusted(presented, "UNKNOWN");
+            }
+            return "";
+        } catch (CertificateExpiredException | CertificateNotYetValidException reportedByDate) {
+            return "";
+        } catch (CertificateException refused) {
+            return file.path() + " (" + file.setting() + ") is refused by other members: " + refused.getMessage();
         }
     }
 

@@ -32,6 +32,10 @@ public final class Admission {
     /** Each check of a peer URL takes a thread and a connection. */
     private static final int MAX_CHECKS = 8;
 
+    private static final String ONLY_ROOT =
+            "this cluster requires users, so only root can change its members (kvctl member),"
+                    + " unless they run with https:// peer URLs and --peer-trusted-ca-file";
+
     private static final Executor NEW_THREAD =
             task -> Thread.ofVirtual().name("admission").start(task);
 
@@ -175,24 +179,45 @@ public final class Admission {
      * a linearizable read, because this member may have missed that users are required.
      */
     private void requireTrust() {
-        boolean knowsPeers = config.peerSecurity() instanceof PeerSecurity.Tls tls
-                && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED
-                && !config.peerTls().allowsPlaintext();
-        if (requiresUsers.getAsBoolean() && !knowsPeers && !config.cluster().isAutomatic()) {
-            throw new RefusedException(
-                    "this cluster requires users, so only root can change its members (kvctl member),"
-                            + " unless they run with https:// peer URLs and --peer-trusted-ca-file, or with"
-                            + " --initial-cluster-state=auto or join");
+        if (needsRoot() && !config.cluster().isAutomatic()) {
+            throw new RefusedException(ONLY_ROOT + ", or with --initial-cluster-state=auto or join");
         }
     }
 
+    /**
+     * The same for an additional server, which receives all data. The operator must have listed it in this member's own flags, as for
+     * the servers that join a restored member. After any removal, that list may be out of date.
+     */
+    private void requireTrustToAdd(String name, List<String> urls, Roster roster) {
+        boolean isListed = config.cluster().isAutomatic()
+                && roster.removed().isEmpty()
+                && config.cluster().members().stream()
+                        .anyMatch(listed -> PeerUrls.canonical(
+                                        List.of(listed.peerUrl().toString()))
+                                .equals(urls));
+        if (needsRoot() && !isListed) {
+            throw new RefusedException(
+                    ONLY_ROOT + "; as root, run: kvctl member add " + name + " --peer-urls=" + PeerUrls.join(urls));
+        }
+    }
+
+    private boolean needsRoot() {
+        boolean knowsPeers = config.peerSecurity() instanceof PeerSecurity.Tls tls
+                && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED
+                && !config.peerTls().allowsPlaintext();
+        return requiresUsers.getAsBoolean() && !knowsPeers;
+    }
+
     private CompletableFuture<MemberIdAllocator.Answer> enlist(NewcomerRequest joiningMember, Roster roster) {
-        if (joiningMember.getAdds() || joiningMember.getReplacedId() != 0) {
+        var urls = PeerUrls.canonical(joiningMember.getPeerUrlsList());
+        boolean isAdditional = joiningMember.getAdds() && roster.findByPeerUrl(urls) == null;
+        if (isAdditional) {
+            requireTrustToAdd(joiningMember.getName(), urls, roster);
+        } else if (joiningMember.getReplacedId() != 0) {
             requireTrust();
         }
-        var urls = PeerUrls.canonical(joiningMember.getPeerUrlsList());
         requireFittingName(joiningMember.getName(), urls, roster);
-        if (roster.findByPeerUrl(urls) == null && joiningMember.getAdds()) {
+        if (isAdditional) {
             LOG.info("adding a member at the request of its server peerUrls={}", urls);
             return enlistment
                     .changes()

@@ -9,7 +9,6 @@ import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.InitialCluster;
-import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
@@ -155,7 +154,7 @@ public final class Bootstrap {
     /** Whether another server knows that a member with this server's peer URL has been running. */
     private boolean hasRunBefore() {
         var own = config.ownEntry().peerUrl().toString();
-        return peers.survey(ClusterDiscovery.others(config)).values().stream()
+        return peers.survey(config.otherPeerUrls()).values().stream()
                 .flatMap(answer -> answer.getMembersList().stream())
                 .anyMatch(member ->
                         member.getStarted() && member.getPeerUrlsList().contains(own));
@@ -322,7 +321,7 @@ public final class Bootstrap {
     /** The peer URLs of other members, from the data directory and from the flags. */
     private Set<Url> otherUrls(ClusterIdentity identity) {
         var urls = PeerUrls.except(identity.memberId(), identity.addresses());
-        config.cluster().members().stream().map(InitialMember::peerUrl).forEach(urls::add);
+        urls.addAll(config.otherPeerUrls());
         config.peer().advertise().forEach(urls::remove);
         return urls;
     }

@@ -109,7 +109,7 @@ public record BootstrapSurvey(ServerConfig config, PeerClient peers, ClusterIden
                     url + " is forming cluster " + theirs + ", but this server is forming cluster "
                             + identity.hexClusterId()
                             + "; "
-                            + (isRestored ? "the restored backup, --bump-revision, --restore-time, " : "")
+                            + (isRestored ? "the restored backup, --bump-revision, --without-auth, " : "")
                             + "--initial-cluster and --initial-cluster-token must be the same on all initial members"
                             + (isRestored ? "" : ". After a restore, check --data-dir, which has no data here"));
         }

@@ -2,7 +2,6 @@ package io.raftkv.server.members;
 
 import io.raftkv.client.ctl.Escapes;
 import io.raftkv.server.config.ClusterStart;
-import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
@@ -86,14 +85,6 @@ final class ClusterDiscovery {
         this.candidate = new BootstrapCandidate(own, config.cluster().abandoned());
     }
 
-    /** The peer URLs of the other initial members. */
-    static List<Url> others(ServerConfig config) {
-        return config.cluster().members().stream()
-                .map(InitialMember::peerUrl)
-                .filter(url -> !config.peer().advertise().contains(url))
-                .toList();
-    }
-
     private boolean hasFormerData() {
         return removed != null || Files.exists(Bootstrap.raftDirectory(config).resolve("identity"));
     }
@@ -157,7 +148,7 @@ final class ClusterDiscovery {
     }
 
     private @Nullable ClusterIdentity attempt() {
-        var answers = peers.survey(others(config));
+        var answers = peers.survey(config.otherPeerUrls());
         if (answers.isEmpty()) {
             return own.getFounders() == 0
                     ? waitFor("no other member of --initial-cluster answers; start them, or correct their URLs")
@@ -190,8 +181,8 @@ final class ClusterDiscovery {
         if (!current.getRefusal().isEmpty()) {
             return waitFor("no member of --initial-cluster answers, but " + current.getRefusal());
         }
-        var candidates = peers.candidates(others(config));
-        var silent = others(config).stream()
+        var candidates = peers.candidates(config.otherPeerUrls());
+        var silent = config.otherPeerUrls().stream()
                 .filter(url -> !candidates.containsKey(url))
                 .toList();
         if (!silent.isEmpty()) {

@@ -3,7 +3,6 @@ package io.raftkv.server.members;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
-import io.raftkv.server.config.Url;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -140,10 +139,7 @@ public record ClusterIdentity(
                     .filter(entry -> entry.name().equals(member.name()))
                     .forEach(entry -> addresses.put(member.id(), entry.peerUrl().toString()));
         }
-        addresses.put(
-                memberId,
-                PeerUrls.join(
-                        config.peer().advertise().stream().map(Url::toString).toList()));
+        addresses.put(memberId, config.ownPeerUrl().toString());
         return addresses;
     }
 

@@ -64,7 +64,7 @@ record JoinRequest(ServerConfig config, NewcomerRequest request) {
     }
 
     /**
-     * The first answer.
+     * The first answer. If the cluster knows this server's address by another name, the request is repeated with that name.
      *
      * @throws StartRefusedException if no member answers
      */
@@ -73,7 +73,15 @@ record JoinRequest(ServerConfig config, NewcomerRequest request) {
         for (InitialMember member : config.cluster().members()) {
             if (!member.name().equals(config.name())) {
                 try {
-                    return asking.ask(member.peerUrl(), request);
+                    var answer = asking.ask(member.peerUrl(), request);
+                    var alias = answer.getOutcome() == NewcomerAnswer.Outcome.NO_SUCH_MEMBER
+                            ? registeredUrl(answer.getMembersList())
+                            : peerUrl();
+                    return alias.equals(peerUrl())
+                            ? answer
+                            : asking.ask(
+                                    member.peerUrl(),
+                                    request.toBuilder().setPeerUrls(0, alias).build());
                 } catch (PeerClient.NoAnswerException silent) {
                     reasons.add(member.peerUrl() + ": " + silent.getMessage());
                 }
@@ -87,6 +95,16 @@ record JoinRequest(ServerConfig config, NewcomerRequest request) {
                                 + String.join("; ", reasons)
                                 + ". That takes a majority; if it is lost for good, see kv-server/docs/recovery.md."
                                 + " Start the other members first, or correct their URLs in --initial-cluster");
+    }
+
+    /** The only peer URL among the members that leads to this server; otherwise this server's own. */
+    private String registeredUrl(List<PeerMember> members) {
+        var own = Url.parse("peer URL", peerUrl());
+        var aliases = members.stream()
+                .flatMap(member -> member.getPeerUrlsList().stream())
+                .filter(url -> Url.parse("peer URL", url).isAliasOf(own))
+                .toList();
+        return aliases.size() == 1 ? aliases.getFirst() : peerUrl();
     }
 
     /** The identity that an answer gives to this server. */
@@ -128,7 +146,7 @@ record JoinRequest(ServerConfig config, NewcomerRequest request) {
                 + " has already been running, but data directory " + config.dataDir()
                 + " is empty: without its data it must not continue as the same member. Check --data-dir. If"
                 + " the data is lost, rebuild this member from its peers with --rebuild-from-peers="
-                + idOf(peerUrl(), answer.getMembersList()));
+                + idOf(registeredUrl(answer.getMembersList()), answer.getMembersList()));
     }
 
     /** The refusal for an answer that this version does not support. */

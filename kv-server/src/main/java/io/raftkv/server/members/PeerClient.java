@@ -124,6 +124,9 @@ public final class PeerClient {
         Security.setProperty("keystore.type", "jks");
         // Otherwise a client of TLS 1.2 can repeat the expensive handshake at will on one connection.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        // Java would abort the handshake of a client that asks for a host such as kv_1. Each port has one certificate
+        // anyway.
+        System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     }
 
     /**

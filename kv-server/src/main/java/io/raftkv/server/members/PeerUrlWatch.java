@@ -38,10 +38,14 @@ public record PeerUrlWatch(
     /** Checks once, and returns whether to check again. May wait for other members. */
     public boolean look() {
         var status = node.status();
-        if (hasChangedScheme(status)
-                || hasDefaultUrlAlone(status)
+        if (hasChangedScheme(status)) {
+            var former = registered(status).getFirst();
+            register(status, List.of(new Url(advertised.getFirst().scheme(), former.host(), former.port())));
+            return true;
+        }
+        if (hasDefaultUrlAlone(status)
                 || (hasMoved(status, advertised, reachedAt.get().values()) && !isStillReachedAt(registered(status)))) {
-            register(status);
+            register(status, advertised);
             return true; // to check whether that has worked
         }
         var warning = warning(status, advertised, listening);
@@ -54,9 +58,8 @@ public record PeerUrlWatch(
     private boolean hasChangedScheme(RaftStatus status) {
         return differs(status)
                 && registered(status).stream()
-                        .map(Url::authority)
-                        .toList()
-                        .equals(advertised.stream().map(Url::authority).toList());
+                        .anyMatch(url -> url.scheme() != advertised.getFirst().scheme()
+                                && url.sharesAddressWith(advertised.getFirst()));
     }
 
     /** As after a restore without flags. No other member could ever join at that URL. */
@@ -70,21 +73,21 @@ public record PeerUrlWatch(
         return isSettled(status) && !registered(status).equals(advertised);
     }
 
-    private void register(RaftStatus status) {
+    private void register(RaftStatus status, List<Url> urls) {
         try {
-            changes.move(status.self(), advertised.stream().map(Url::toString).toList())
+            changes.move(status.self(), urls.stream().map(Url::toString).toList())
                     .join();
             LOG.info(
                     "this member has moved, and has registered its new peer URL with the cluster member={} former={} new={}",
                     Long.toHexString(status.self()),
                     print(registered(status)),
-                    print(advertised));
+                    print(urls));
         } catch (CompletionException failed) {
             LOG.warn(
                     "this member has moved, but could not register its new peer URL and will try again; if that does not"
                             + " help, use kvctl member update {} --peer-urls={} reason=\"{}\"",
                     Long.toHexString(status.self()),
-                    print(advertised),
+                    print(urls),
                     RaftNode.causeOf(failed).getMessage());
         }
     }
@@ -132,7 +135,7 @@ public record PeerUrlWatch(
             return "";
         }
         var known = registered(status);
-        return known.isEmpty() || known.equals(advertised)
+        return known.stream().allMatch(url -> advertised.stream().anyMatch(url::isAliasOf))
                 ? ""
                 : "--initial-advertise-peer-urls=" + print(advertised)
                         + " is ignored because the cluster has the peer URL " + print(known)

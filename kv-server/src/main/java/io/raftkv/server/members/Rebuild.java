@@ -101,7 +101,7 @@ final class Rebuild {
 
     /** Whether another member runs, and knows that the damaged one has been running. */
     private boolean isKnownToOthers() {
-        return peers.survey(ClusterDiscovery.others(config)).values().stream()
+        return peers.survey(config.otherPeerUrls()).values().stream()
                 .flatMap(answer -> answer.getMembersList().stream())
                 .anyMatch(member -> member.getId() == damaged && member.getStarted());
     }

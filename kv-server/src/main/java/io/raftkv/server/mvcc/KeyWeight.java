@@ -11,17 +11,24 @@ public final class KeyWeight {
     public static final int MIN_PER_BYTE = 4;
 
     /** The encoding of a write, and its entries in the indexes of the transaction and the write buffer. */
-    private static final int BYTES_PER_WRITE = 160;
+    private static final int BYTES_PER_WRITE = 192;
+
+    /** The same for the removal of a key from its lease, which is a shorter record without a value. */
+    private static final int BYTES_PER_DETACHMENT = 112;
 
     private KeyWeight() {}
 
     public static long of(ByteString key, boolean hasLease) {
-        return 2 * ofWrite(VersionKey.escapedSize(key)) + (hasLease ? ofWrite(key.size()) : 0);
+        return 2 * ofWrite(VersionKey.escapedSize(key)) + (hasLease ? ofDetachment(key.size()) : 0);
     }
 
     /** The most that a key of this size can weigh: with a lease, and with only zeros, which are escaped. */
     public static long atMost(int keyBytes) {
-        return 2 * ofWrite(2L * keyBytes) + ofWrite(keyBytes);
+        return 2 * ofWrite(2L * keyBytes) + ofDetachment(keyBytes);
+    }
+
+    private static long ofDetachment(long keyBytes) {
+        return BYTES_PER_DETACHMENT + 2 * keyBytes;
     }
 
     /** The weight of one write, which a commit holds twice: in the transaction and in the write buffer. */

@@ -91,6 +91,10 @@ public enum KvError {
             "etcdserver: the request was executed, so the history is compacted, but the disk is too full to free its space;"
                     + " make room for a copy of the remaining data, then run defrag"),
     CORRUPT("DATA_LOSS", "etcdserver: corrupt cluster"),
+    /** Clients try another endpoint after this code. */
+    CORRUPT_MEMBER(
+            "UNAVAILABLE",
+            "etcdserver: corrupt cluster; the data of this member is wrong, so use another one, and replace it"),
     COMPACTED("OUT_OF_RANGE", "etcdserver: mvcc: required revision has been compacted"),
     FUTURE_REVISION("OUT_OF_RANGE", "etcdserver: mvcc: required revision is a future revision");
 

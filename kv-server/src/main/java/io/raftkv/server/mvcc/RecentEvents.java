@@ -31,6 +31,7 @@ public final class RecentEvents {
         private final long maxBytes;
         private final List<Events> revisions = new ArrayList<>();
         private long bytes;
+        private boolean hasGap;
 
         private Batch(long maxBytes) {
             this.maxBytes = maxBytes;
@@ -39,6 +40,11 @@ public final class RecentEvents {
         /** The estimated memory of all events that were added, kept or not. */
         public long bytes() {
             return bytes;
+        }
+
+        /** Notes that the batch skips revisions. Neither its events nor earlier ones are kept then. */
+        public void skipRevisions() {
+            hasGap = true;
         }
 
         /** Revisions must be added in ascending order. */
@@ -82,7 +88,7 @@ public final class RecentEvents {
 
     /** Adds the events of a committed batch. */
     public synchronized void add(Batch batch) {
-        if (!isWanted || batch.bytes > maxBytes) {
+        if (!isWanted || batch.hasGap || batch.bytes > maxBytes) {
             clear(); // the events in memory must have no gap
             return;
         }

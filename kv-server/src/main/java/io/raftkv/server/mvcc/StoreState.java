@@ -7,6 +7,7 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param appliedIndex index of the last log entry in the store, 0 for none
  * @param format the latest kind of records that the store has ever contained
  * @param authChangedAt index of the log entry that made the last change of users and roles, 0 if there was none
+ * @param pendingBump present while a restored store waits for the log entry that raises its revision; the number that the user has
+ *     asked to add
  */
-public record StoreState(long revision, long compactedRevision, long appliedIndex, Format format, long authChangedAt) {
+public record StoreState(
+        long revision,
+        long compactedRevision,
+        long appliedIndex,
+        Format format,
+        long authChangedAt,
+        OptionalLong pendingBump) {
 
     /**
      * The kinds of records, in the order in which releases have introduced them. The store records the latest kind that
@@ -80,10 +89,14 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
     private static final int APPLIED_AT = 2 * Long.BYTES;
     private static final int FORMAT_VERSION_AT = 3 * Long.BYTES;
     private static final int AUTH_CHANGED_AT = 4 * Long.BYTES;
+    private static final int PENDING_BUMP_AT = 5 * Long.BYTES;
+
+    /** Added to the format version while a raise is pending, because an earlier release would serve the low revision. */
+    private static final long PENDING_RAISE_VERSIONS = 1000;
 
     /** The state of a store that has never contained users and roles. */
     public StoreState(long revision, long compactedRevision, long appliedIndex, Format format) {
-        this(revision, compactedRevision, appliedIndex, format, 0);
+        this(revision, compactedRevision, appliedIndex, format, 0, OptionalLong.empty());
     }
 
     /** Whether long values are written to their {@link EventRecord}s. */
@@ -95,7 +108,13 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
     public StoreState withAuthChangedAt(long index) {
         return index == 0
                 ? this
-                : new StoreState(revision, compactedRevision, appliedIndex, format.atLeast(Format.AUTH), index);
+                : new StoreState(
+                        revision, compactedRevision, appliedIndex, format.atLeast(Format.AUTH), index, pendingBump);
+    }
+
+    /** The same state, with this {@link #pendingBump}. */
+    public StoreState withPendingBump(OptionalLong bump) {
+        return new StoreState(revision, compactedRevision, appliedIndex, format, authChangedAt, bump);
     }
 
     /**
@@ -120,15 +139,22 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         long version = encoded.length > FORMAT_VERSION_AT
                 ? BigEndian.getLong(encoded, FORMAT_VERSION_AT)
                 : Format.KEYS.version;
+        boolean isPending = version > PENDING_RAISE_VERSIONS && encoded.length > PENDING_BUMP_AT;
         return new StoreState(
                 BigEndian.getLong(encoded, 0),
                 BigEndian.getLong(encoded, COMPACTED_AT),
                 BigEndian.getLong(encoded, APPLIED_AT),
-                Format.of(version),
-                encoded.length > AUTH_CHANGED_AT ? BigEndian.getLong(encoded, AUTH_CHANGED_AT) : 0);
+                Format.of(isPending ? version - PENDING_RAISE_VERSIONS : version),
+                encoded.length > AUTH_CHANGED_AT ? BigEndian.getLong(encoded, AUTH_CHANGED_AT) : 0,
+                isPending ? OptionalLong.of(BigEndian.getLong(encoded, PENDING_BUMP_AT)) : OptionalLong.empty());
     }
 
     public byte[] encode() {
+        if (pendingBump.isPresent()) {
+            long version = PENDING_RAISE_VERSIONS + format.version;
+            return BigEndian.of(
+                    revision, compactedRevision, appliedIndex, version, authChangedAt, pendingBump.getAsLong());
+        }
         byte[] encoded = BigEndian.of(revision, compactedRevision, appliedIndex, format.version);
         return authChangedAt == 0 ? encoded : BigEndian.append(encoded, authChangedAt);
     }

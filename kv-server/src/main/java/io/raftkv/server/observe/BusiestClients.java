@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BusiestClients {
 
+    /** The name of the gauges for single clients, as Prometheus gets it. */
+    static final String SERIES = "raftkv_client_requests_per_second";
+
     private static final int SHOWN = 5;
 
     /** A client that asks very often is almost certainly among the first ones of a period. */

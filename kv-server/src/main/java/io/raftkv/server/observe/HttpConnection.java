@@ -1,6 +1,7 @@
 package io.raftkv.server.observe;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +68,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         var response = request.decoderResult().isFailure()
                 ? CompletableFuture.completedFuture(malformed())
-                : answer(endpoints, request);
+                : answer(endpoints, request, context.channel());
         var unused =
                 response.thenAccept(ready -> context.writeAndFlush(ready).addListener(ChannelFutureListener.CLOSE));
     }
@@ -80,14 +82,17 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     }
 
     /** The response to a request for a page, on any port. The future never fails. */
-    public static CompletionStage<FullHttpResponse> answer(HttpEndpoints endpoints, HttpRequest request) {
+    public static CompletionStage<FullHttpResponse> answer(
+            HttpEndpoints endpoints, HttpRequest request, Channel connection) {
         var method = request.method();
         var uri = request.uri();
         if (method.equals(HttpMethod.POST) && isOfAnotherOrigin(request)) {
             return CompletableFuture.completedFuture(responseOf(HttpAnswer.text(
                     HttpResponseStatus.FORBIDDEN.code(), "403: web pages of another origin have no access")));
         }
-        return endpoints.answer(method.name(), uri, request.headers()).thenApply(answer -> {
+        var tls = connection.pipeline().get(SslHandler.class);
+        var session = tls == null ? null : tls.engine().getSession();
+        return endpoints.answer(method.name(), uri, request.headers(), session).thenApply(answer -> {
             var response = responseOf(answer);
             if (answer.status() == HttpResponseStatus.METHOD_NOT_ALLOWED.code() || method.equals(HttpMethod.OPTIONS)) {
                 response.headers().set(HttpHeaderNames.ALLOW, String.join(", ", endpoints.methods(uri)));

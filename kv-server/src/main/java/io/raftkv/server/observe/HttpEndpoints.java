@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Maps paths to pages. Immutable and safe for use by any thread. */
@@ -69,11 +70,11 @@ public final class HttpEndpoints {
     }
 
     /** Like {@link #answer(String, String)}, for the keyspace that the headers select. */
-    CompletionStage<HttpAnswer> answer(String method, String uri, HttpHeaders headers) {
+    CompletionStage<HttpAnswer> answer(String method, String uri, HttpHeaders headers, @Nullable SSLSession session) {
         boolean isRead = method.equals("GET") || method.equals("HEAD");
         return keyspaces != null && isRead && OF_KEYSPACE.matcher(path(uri)).matches()
                 ? keyspaces.answer(uri, headers.get(HttpHeaderNames.HOST), headers.getAll(KEYSPACE_HEADER))
-                : answer(method, uri);
+                : answer(method, uri, new HttpPage.Credentials(headers.get(HttpHeaderNames.AUTHORIZATION), session));
     }
 
     /**
@@ -83,6 +84,10 @@ public final class HttpEndpoints {
      * @param uri path and query as in the request
      */
     public CompletionStage<HttpAnswer> answer(String method, String uri) {
+        return answer(method, uri, HttpPage.Credentials.NONE);
+    }
+
+    private CompletionStage<HttpAnswer> answer(String method, String uri, HttpPage.Credentials client) {
         int questionMark = uri.indexOf('?');
         var path = path(uri);
         var page = pages.get(path);
@@ -99,7 +104,7 @@ public final class HttpEndpoints {
             return CompletableFuture.completedFuture(
                     HttpAnswer.text(METHOD_NOT_ALLOWED, "405: " + path + " supports only " + page.method()));
         }
-        return page.answer(questionMark < 0 ? "" : uri.substring(questionMark + 1))
+        return page.answer(questionMark < 0 ? "" : uri.substring(questionMark + 1), client)
                 .exceptionally(failure -> HttpAnswer.text(INTERNAL_SERVER_ERROR, "500: " + failure));
     }
 

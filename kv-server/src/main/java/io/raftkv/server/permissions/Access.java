@@ -171,7 +171,7 @@ public record Access(
                     ROLE_DELETE,
                     ROLE_GRANT_PERMISSION,
                     ROLE_REVOKE_PERMISSION -> requireRoot();
-            case MEMBER_ATTRIBUTES, CLAIM_MEMBER, JUDGE_LEASES, SET_TOKEN_KEY, COPY_AUTH ->
+            case MEMBER_ATTRIBUTES, CLAIM_MEMBER, JUDGE_LEASES, SET_TOKEN_KEY, COPY_AUTH, RAISE_REVISION ->
                 require(false); // only members may propose these
             case SESSION_WRITE -> {
                 // Its write is checked when it is executed.

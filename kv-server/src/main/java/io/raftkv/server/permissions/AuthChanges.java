@@ -101,6 +101,12 @@ public final class AuthChanges {
         return Caller.MEMBER.sign(InternalRequest.newBuilder().setCopyAuth(copy).build());
     }
 
+    /** The state of a keyspace that has applied a {@linkplain #copyOf copy} of {@code source} at this log index. */
+    public static AuthState copiedAt(long index, AuthState source) {
+        var copy = from(copyOf(source).getCopyAuth());
+        return copy.with(copy.settings().toBuilder().setChangedAt(index));
+    }
+
     private static AuthState from(CopyAuth copy) {
         var users = new TreeMap<String, StoredUser>();
         copy.getUsersList().forEach(user -> users.put(user.getUser().getName().toStringUtf8(), user));

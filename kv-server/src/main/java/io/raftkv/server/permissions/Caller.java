@@ -65,6 +65,7 @@ public record Caller(String user, long revision, Kind kind) {
                     OPEN_SESSION,
                     ALARM,
                     SET_TOKEN_KEY,
+                    RAISE_REVISION,
                     CHANGE_CATALOG -> false;
             default -> true;
         };

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -123,7 +122,7 @@ public final class ForcedCluster {
 
     private Set<Url> otherUrls(ClusterIdentity owner, Map<Long, String> members) {
         var urls = PeerUrls.except(owner.memberId(), members);
-        config.cluster().members().forEach(member -> urls.add(member.peerUrl()));
+        urls.addAll(config.otherPeerUrls());
         config.peer().advertise().forEach(urls::remove);
         return urls;
     }
@@ -159,7 +158,7 @@ public final class ForcedCluster {
         var target = new Restore(
                 dataDir,
                 Restore.DigestPolicy.REQUIRED,
-                StoreRestore.aboveAllRevisions(StoreRestore.AuthPolicy.KEPT, Instant.now()),
+                new StoreRestore(StoreRestore.AuthPolicy.KEPT, StoreRestore.Raise.NOW, 0),
                 own,
                 List.of(own),
                 config.cluster().token(),
@@ -172,7 +171,7 @@ public final class ForcedCluster {
                             List.of(dataDir),
                             line -> LOG.warn("forcing a new cluster: {}", line),
                             told,
-                            source -> checkRunningServers(owner, peers, source))
+                            (source, failed) -> checkRunningServers(owner, peers, source))
                     .restoreIn(work, target);
             Bootstrap.markStarted(work.resolve("new"), result.identity());
             StoppedMember.requireStopped(dataDir); // another server may have been started meanwhile
@@ -204,8 +203,7 @@ public final class ForcedCluster {
             DirectoryTree.delete(replacing);
             LOG.warn(
                     "this server is the only member of a new cluster; remove --force-new-cluster, and add the other members"
-                            + " with empty data directories. The revision was raised, so restore earlier backups with"
-                            + " --raise-revision formerData={}",
+                            + " with empty data directories formerData={}",
                     dataDir.resolve(former));
         }
     }

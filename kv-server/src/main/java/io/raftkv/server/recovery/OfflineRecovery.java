@@ -9,7 +9,6 @@ import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.NewDirectory;
 import io.raftkv.server.backup.restore.Restore;
-import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.DataParts;
@@ -19,7 +18,6 @@ import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,18 +35,23 @@ import org.jspecify.annotations.Nullable;
 public record OfflineRecovery(
         List<Path> survivors, Consumer<String> report, Consumer<String> progress, SourceCheck check) {
 
-    /** Looks for running members of the cluster that is being recovered. */
+    /** Judges the result, and looks for running members of the cluster that is being recovered. */
     @FunctionalInterface
     public interface SourceCheck {
-        /** Throws if the recovery must not be completed. */
-        void accept(CreationGuard.Source source) throws BackupException;
+        /**
+         * Throws if the recovery must not be completed.
+         *
+         * @param failed the keyspaces that were not recovered, or only from data with the alarm CORRUPT
+         */
+        void accept(CreationGuard.Source source, List<String> failed) throws BackupException;
     }
 
-    private record Recovered(BackupCatalog catalog, CreationGuard.Source source) {}
+    private record Recovered(BackupCatalog catalog, CreationGuard.Source source, List<String> failed) {}
 
     /** Only reports. Needs temporary space for a copy of the logs. */
     public void dryRun() throws BackupException {
-        check.accept(recover(ProcessLimits.temporaryDirectory(), null).source());
+        Recovered recovered = recover(ProcessLimits.temporaryDirectory(), null);
+        check.accept(recovered.source(), recovered.failed());
     }
 
     /** Writes a backup into a directory that does not exist or is empty. */
@@ -67,7 +70,7 @@ public record OfflineRecovery(
             throw new BackupException(backup + " cannot be read: " + FileTrouble.reason(e), e);
         }
         Recovered recovered = recover(backup, backup);
-        check.accept(recovered.source());
+        check.accept(recovered.source(), recovered.failed());
         if (recovered.catalog().keyspaces().stream().allMatch(each -> each.state() == BackupCatalog.State.MISSING)) {
             throw new BackupException("no keyspace has a surviving replica with data; restore a backup");
         }
@@ -113,7 +116,7 @@ public record OfflineRecovery(
                         progress)
                 .run();
         DirectoryTree.delete(backup);
-        check.accept(recovered.source()); // last, because members may have started meanwhile
+        check.accept(recovered.source(), recovered.failed()); // last, because members may have started meanwhile
         return result;
     }
 
@@ -136,11 +139,11 @@ public record OfflineRecovery(
                     open(directory, scratch, members);
                 }
                 var recovery = new RecoveryFromSurvivors(members, backup, report, progress);
-                var catalog = new BackupCatalog(recovery.all(), RevisionFloor.at(Instant.now()));
+                var catalog = new BackupCatalog(recovery.all());
                 if (backup != null) {
                     catalog.writeTo(backup);
                 }
-                return new Recovered(catalog, recovery.source());
+                return new Recovered(catalog, recovery.source(), recovery.failed());
             } finally {
                 for (StoppedMember member : members) {
                     member.close();

@@ -55,6 +55,9 @@ final class RecoveryFromSurvivors {
     /** The members that could start with their data. */
     private final Set<Long> undamaged = new HashSet<>();
 
+    /** The keyspaces that were not recovered, or only from data that is known to be wrong. */
+    private final List<String> failed = new ArrayList<>();
+
     /** Saves nothing if {@code backup} is null. */
     RecoveryFromSurvivors(
             List<StoppedMember> members, @Nullable Path backup, Consumer<String> report, Consumer<String> progress) {
@@ -86,6 +89,10 @@ final class RecoveryFromSurvivors {
             entries.add(recover(group, new BackupCatalog.Entry("group-" + Long.toHexString(group), 1, 0, 0)));
         }
         return entries;
+    }
+
+    List<String> failed() {
+        return failed.stream().distinct().toList();
     }
 
     /** What {@link #all} has read. With further keyspaces, the log of the first does not show who has newer data. */
@@ -130,6 +137,7 @@ final class RecoveryFromSurvivors {
                         + ": NOT RECOVERED, no replica in these directories has data; if it is lost, restore it from a backup"
                         + (group == Catalog.FIRST_GROUP ? "" : " with 'kvctl keyspace restore'"));
                 nameFormerStorage(entry.name());
+                failed.add(entry.name());
                 return entry;
             }
             return recover(group, entry, withLaterLogs(entry.name(), best, candidates), candidates);
@@ -283,6 +291,7 @@ final class RecoveryFromSurvivors {
             report.accept(name
                     + ": WARNING: that replica has the alarm CORRUPT, so its data is probably wrong; prefer another"
                     + " replica or a backup");
+            failed.add(name);
         }
         if (group == Catalog.FIRST_GROUP) {
             catalog = best.store().catalog();
@@ -297,6 +306,7 @@ final class RecoveryFromSurvivors {
             return entry;
         }
         if (listed != null && listed.copiesAuth() && best.store().auth().isInitial()) {
+            failed.add(name);
             report.accept(
                     name + ": NOT RECOVERED, it has not copied its users, and would be open to everyone; add it again");
             return entry;

@@ -1,15 +1,18 @@
 package io.raftkv.server.replica;
 
+import io.raftkv.client.proto.etcdserverpb.AuthStatusResponse;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.KeyspacesService;
+import io.raftkv.server.api.admission.FirstEntry;
 import io.raftkv.server.api.route.ServedKeyspace;
-import io.raftkv.server.auth.AuthCopy;
+import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.kv.LocalReads;
 import io.raftkv.server.kv.Proposals;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SpaceQuota;
@@ -33,10 +36,14 @@ import io.raftkv.server.observe.HealthPage;
 import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.observe.HttpPage;
 import io.raftkv.server.observe.ProbePage;
+import io.raftkv.server.permissions.AuthChanges;
+import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.MemberAttributes;
+import io.raftkv.server.proto.RaiseRevision;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -81,23 +88,12 @@ public final class Replica {
      */
     public static Replica open(
             ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
-        return new Replica(settings, resources, node, store, FirstReads.afterCatchingUp(node));
+        return new Replica(settings, resources, node, store);
     }
 
-    /** Like {@link #open}, for a replica that has never served a client. */
-    public static Replica openFirstTime(
-            ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
-        var electionTimeout = settings.node().raft().electionTimeout();
-        return new Replica(
-                settings, resources, node, store, FirstReads.atFirstStart(node, electionTimeout, resources.timer()));
-    }
-
-    private Replica(
-            ReplicaSettings settings,
-            ReplicaResources resources,
-            RaftNode<KvResult> node,
-            MvccStore store,
-            CompletableFuture<?> caughtUp) {
+    private Replica(ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
+        var reads =
+                new LocalReads(node, store.hasAnnounced(settings.node().raft().self()));
         this.settings = settings;
         this.resources = resources;
         this.node = node;
@@ -108,13 +104,12 @@ public final class Replica {
         store.compaction().start(resources.scheduler());
         long windowBytes = settings.node().raft().windows().maxUncommittedBytes() / WINDOWS_PER_LEADER;
         this.requests = new ReplicatedStore(
-                node,
                 store,
                 new RequestChecker(limits.maxTxnOps()),
                 resources.readers(),
                 resources.large(),
                 new Proposals(node, limits.maxRequestBytes(), quota, windowBytes),
-                caughtUp);
+                reads);
         this.hashes = new StoreHashes(node, requests);
         this.version = new ClusterVersion(node, requests);
         this.alarms = new Alarms(requests, store, version);
@@ -131,7 +126,7 @@ public final class Replica {
         this.quotaWatch = watchSize();
         compactAutomatically();
         repeatUntilDone("announcement", this::announce);
-        this.services = new ReplicaServices(this, settings, resources, version, firstUsers());
+        this.services = new ReplicaServices(this, settings, resources, version, firstEntry());
     }
 
     /** A machine may have hundreds of hosted replicas, so these check nothing while they are idle. */
@@ -177,15 +172,25 @@ public final class Replica {
                         : records.remember(attributes));
     }
 
-    /** Copies the users without waiting for a client, so that later changes in the first keyspace have no effect here. */
-    private AuthCopy firstUsers() {
+    /** Proposes it without waiting for a client, so that later changes of the users in the first keyspace have no effect here. */
+    private FirstEntry firstEntry() {
         Replica first = resources.hosting().firstReplica(this);
-        if (first.equals(this) || !settings.copiesAuth()) {
-            return AuthCopy.NONE;
-        }
-        var copy = AuthCopy.of(first.store()::auth, store, requests);
-        repeatUntilDone("auth-copy", copy::ensure);
-        return copy;
+        var entry = !first.equals(this) && settings.copiesAuth()
+                ? new FirstEntry(
+                        () -> store.auth().isInitial(),
+                        () -> requests.propose(AuthChanges.copyOf(first.store().auth()), AuthStatusResponse.class))
+                : new FirstEntry(() -> store.state().pendingBump().isPresent(), this::raiseRevision);
+        repeatUntilDone("first-entry", entry::ensure);
+        return entry;
+    }
+
+    private CompletableFuture<?> raiseRevision() {
+        var state = store.state();
+        long revision =
+                RevisionFloor.above(state.revision(), state.pendingBump().orElse(0), Instant.now());
+        var raise = RaiseRevision.newBuilder().setRevision(revision);
+        return requests.propose(
+                InternalRequest.newBuilder().setRaiseRevision(raise).build(), RaiseRevision.class);
     }
 
     /** Retries an idempotent request until it succeeds. Ends when the node has stopped, not when the lifecycle is closed. */
@@ -239,6 +244,11 @@ public final class Replica {
         var pages = new HashMap<>(ProbePage.pages(health, timeout));
         pages.put("/health", new HealthPage(health, timeout, troubles));
         return pages;
+    }
+
+    /** Whether the client of a page may do everything in this keyspace. */
+    public boolean isRoot(HttpPage.Credentials client) {
+        return services.authentication().isRoot(client);
     }
 
     /** Sets the size of the store at which puts are refused; 0 or negative for none. Does not block. */

@@ -17,12 +17,12 @@ import io.raftkv.server.api.ResponseHeaders;
 import io.raftkv.server.api.SessionService;
 import io.raftkv.server.api.WatchService;
 import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.FirstEntry;
 import io.raftkv.server.api.admission.LeaderRequired;
 import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.api.admission.RateLimit;
 import io.raftkv.server.api.route.ReadDelay;
 import io.raftkv.server.api.route.ServedKeyspace;
-import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.AuthRequests;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.auth.PasswordWorker;
@@ -51,7 +51,6 @@ public final class ReplicaServices {
     private final ReplicaResources resources;
     private final Hosting hosting;
     private final ClusterVersion version;
-    private final AuthCopy firstUsers;
     private final ResponseHeaders headers;
     private final OpenCalls calls;
     private final @Nullable RateLimit rateLimit;
@@ -65,24 +64,24 @@ public final class ReplicaServices {
     /** Null until the services are open. */
     private volatile @Nullable LeaseRequests leases;
 
-    /** Prepares the checks. No client is served before {@code firstUsers} is there. */
+    /** Prepares the checks. No client is served before {@code firstEntry} is applied. */
     ReplicaServices(
             Replica replica,
             ReplicaSettings settings,
             ReplicaResources resources,
             ClusterVersion version,
-            AuthCopy firstUsers) {
+            FirstEntry firstEntry) {
         this.replica = replica;
         this.settings = settings;
         this.resources = resources;
         this.hosting = resources.hosting();
         this.version = version;
-        this.firstUsers = firstUsers;
         var node = replica.node();
         this.headers =
                 new ResponseHeaders(settings.clusterId(), settings.node().raft().self(), node::term);
         replica.store().respondWith(headers::at);
         this.calls = new OpenCalls(settings.clients(), hosting.callers(settings.keyspace()));
+        calls.register(resources.registry());
         this.rateLimit = hosting.newRateLimit(settings.keyspace(), resources);
         this.leaderRequired = resources
                 .lifecycle()
@@ -95,10 +94,16 @@ public final class ReplicaServices {
         this.logins =
                 new Logins(replica.requests(), replica.store(), passwords, resources.tokens(), resources.random());
         this.authentication = new Authentication(
-                replica.requests(), replica.store(), logins, settings.auth().commonNames(), firstUsers);
+                replica.requests(), replica.store(), logins, settings.auth().commonNames(), firstEntry);
         this.sessions = new SessionService(version, resources.random());
         this.maintenance = new MaintenanceService(
-                node, replica.store(), replica.requests(), replica.hashes(), replica.alarms(), resources.registry());
+                node,
+                replica.store(),
+                replica.requests(),
+                replica.hashes(),
+                replica.alarms(),
+                resources.nonces(),
+                resources.registry());
     }
 
     /**
@@ -126,13 +131,13 @@ public final class ReplicaServices {
         var cluster = hosting.newClusterService(settings.keyspace(), replica);
         var first = hosting.firstReplica(replica).services();
         var services = new ArrayList<ServerServiceDefinition>();
-        add(services, interceptors(isRetiring, authentication), aboutTheData());
+        add(services, interceptors(isRetiring, authentication), aboutTheData(keyspaces));
         add(services, interceptors(() -> false, authentication), List.of(maintenance, cluster, keyspaces));
         add(
                 services,
                 interceptors(null, first.authentication),
                 List.of(new BackupService(
-                        replica.node(), maintenance, first.maintenance, firstUsers, resources.nonces())));
+                        replica.node(), maintenance, first.maintenance, settings.copiesAuth(), resources.nonces())));
         var served = new ServedKeyspace(
                 settings.clusterId(),
                 replica.node()::status,
@@ -163,7 +168,7 @@ public final class ReplicaServices {
         services.forEach(service -> all.add(ServerInterceptors.interceptForward(service, interceptors)));
     }
 
-    private List<BindableService> aboutTheData() {
+    private List<BindableService> aboutTheData(KeyspacesService keyspaces) {
         var requests = replica.requests();
         var watches = watches();
         leases = openLeases();
@@ -178,6 +183,7 @@ public final class ReplicaServices {
                 new AuthService(
                         new AuthRequests(requests, replica.store(), version, passwords),
                         logins,
+                        keyspaces,
                         replica.store()::header));
     }
 
@@ -199,6 +205,10 @@ public final class ReplicaServices {
                         replica.node()::read));
         watches.register(resources.registry());
         return watches;
+    }
+
+    Authentication authentication() {
+        return authentication;
     }
 
     LeaseRequests leases() {

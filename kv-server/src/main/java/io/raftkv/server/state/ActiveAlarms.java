@@ -118,7 +118,7 @@ public final class ActiveAlarms {
         return switch (request.getRequestCase()) {
             case PUT, DELETE_RANGE, TXN, COMPACTION, GRANT_LEASE, REVOKE_LEASE, JUDGE_LEASES -> true;
             case RENEW_LEASES, MEMBER_ATTRIBUTES, RETIRE_MEMBER, CLAIM_MEMBER, ALARM, REQUEST_NOT_SET -> false;
-            case CHANGE_CATALOG -> false;
+            case CHANGE_CATALOG, RAISE_REVISION -> false;
             case AUTH_ENABLE,
                     AUTH_DISABLE,
                     USER_ADD,

@@ -1,5 +1,6 @@
 package io.raftkv.server.state;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
@@ -22,6 +23,7 @@ import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.catalog.CatalogRecords;
 import io.raftkv.server.mvcc.BatchLeases;
 import io.raftkv.server.mvcc.Compaction;
+import io.raftkv.server.mvcc.EventRecord;
 import io.raftkv.server.mvcc.KeyCaches;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
@@ -32,7 +34,9 @@ import io.raftkv.server.mvcc.ResponseSize;
 import io.raftkv.server.mvcc.RevisionWriter;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredLease;
+import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.TxnRunner;
+import io.raftkv.server.mvcc.VersionKey;
 import io.raftkv.server.permissions.Access;
 import io.raftkv.server.permissions.AuthChanges;
 import io.raftkv.server.permissions.AuthState;
@@ -46,6 +50,7 @@ import io.raftkv.server.proto.JudgeLeases;
 import io.raftkv.server.proto.LeaseJudgement;
 import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.proto.OpenSession;
+import io.raftkv.server.proto.RaiseRevision;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RenewLeasesAnswer;
 import io.raftkv.server.proto.RetireMember;
@@ -53,6 +58,7 @@ import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Requests that are applied together. Each request sees the effects of earlier ones, and all take effect in one atomic
@@ -86,6 +92,7 @@ public final class ApplyBatch implements AutoCloseable {
     private boolean committed;
     private long revision;
     private long compactedRevision;
+    private OptionalLong pendingBump;
     private boolean reclaims;
     private boolean retires;
     private ActiveAlarms alarms;
@@ -113,6 +120,7 @@ public final class ApplyBatch implements AutoCloseable {
         this.catalog = store.catalog();
         this.revision = state.revision();
         this.compactedRevision = state.compactedRevision();
+        this.pendingBump = state.pendingBump();
         this.alarms = store.alarms();
         this.deletesPerStep = limits.recordsPerStep();
     }
@@ -219,6 +227,21 @@ public final class ApplyBatch implements AutoCloseable {
         return CompactionResponse.newBuilder().setHeader(header(revision)).build();
     }
 
+    /** Raises the revision as {@link RestoredStore#raise} does, and compacts up to it, if that is {@linkplain StoreState#pendingBump pending}. */
+    RaiseRevision raise(RaiseRevision request) {
+        if (pendingBump.isPresent()) {
+            pendingBump = OptionalLong.empty();
+            revision = Math.max(revision + 1, request.getRevision());
+            compactedRevision = revision;
+            var mark = new StoredVersion(
+                    VersionKey.of(ByteString.EMPTY, revision, 0, VersionKey.Kind.PUT),
+                    StoredVersion.encode(0, 0, 0, ByteString.EMPTY));
+            EventRecord.write(transaction, mark, maxInlineBytes);
+            events.skipRevisions();
+        }
+        return request;
+    }
+
     /**
      * Grants a lease, to which keys can then be attached.
      *
@@ -305,9 +328,12 @@ public final class ApplyBatch implements AutoCloseable {
         return request;
     }
 
-    /** Whether further requests should go into another batch. A short request can write much, as a deletion of many keys does. */
+    /**
+     * Whether further requests must go into another batch. A short request can write much, as a deletion of many keys does. A change of
+     * permissions ends the batch, because the earlier permissions apply to its data until the change is durable.
+     */
     boolean isFull() {
-        return events.bytes() >= ENOUGH_BYTES;
+        return events.bytes() >= ENOUGH_BYTES || store.changesPermissions(auth);
     }
 
     Sessions sessions() {
@@ -385,11 +411,16 @@ public final class ApplyBatch implements AutoCloseable {
                 .atLeast(sessions.haveChanged() ? StoreState.Format.SESSIONS : StoreState.Format.KEYS)
                 .atLeast(alarmsHaveChanged ? StoreState.Format.ALARMS : StoreState.Format.KEYS)
                 .atLeast(catalog.isUsed() ? StoreState.Format.CATALOG : StoreState.Format.KEYS);
-        var state =
-                new StoreState(revision, compactedRevision, appliedIndex, written).withAuthChangedAt(auth.changedAt());
+        var state = new StoreState(revision, compactedRevision, appliedIndex, written)
+                .withAuthChangedAt(auth.changedAt())
+                .withPendingBump(pendingBump);
+        boolean hasRaised = !pendingBump.equals(store.state().pendingBump());
         transaction.put(Space.META, StoreState.KEY, state.encode());
         store.commit(transaction, events, leases, alarms, state, auth);
         committed = true;
+        if (hasRaised) {
+            caches.clear(revision); // they have not seen the mark
+        }
         store.publish(catalog);
         if (retires) {
             store.announceRetirement();

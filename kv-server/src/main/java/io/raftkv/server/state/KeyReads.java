@@ -10,6 +10,7 @@ import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.mvcc.Intervals;
 import io.raftkv.server.mvcc.KeyCounter;
 import io.raftkv.server.mvcc.KeyWeight;
+import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.NewestVersion;
 import io.raftkv.server.mvcc.PageCounts;
@@ -55,6 +56,7 @@ public final class KeyReads {
      * @param limit limits the memory; a response that does not fit is refused
      */
     public RangeResponse range(RangeRequest request, Caller caller, ResponseLimit limit) throws KvException {
+        refuseIfCorrupt(caller);
         var known = rangeOfRecentKey(request, caller, limit);
         if (known != null) {
             return known;
@@ -189,12 +191,19 @@ public final class KeyReads {
                                         operation.getRequestRange().getRangeEnd()));
     }
 
+    private void refuseIfCorrupt(Caller caller) throws KvException {
+        if (mvcc.isCorrupt() && !caller.equals(Caller.MEMBER)) {
+            throw new KvException(KvError.CORRUPT_MEMBER);
+        }
+    }
+
     private interface Reading<T> {
         T run(Access access, RangeReader reader, ResponseSize answer) throws KvException;
     }
 
     /** Reads keys and permissions from one view. Refuses a response that does not fit into {@code limit}. */
     private <T> T read(Caller caller, ResponseLimit limit, Reading<T> reading) throws KvException {
+        refuseIfCorrupt(caller);
         var answer = ResponseSize.in(limit);
         var before = mvcc.settled();
         try (var view = store.view();

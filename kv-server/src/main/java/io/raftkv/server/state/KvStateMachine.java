@@ -172,6 +172,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             case DELETE_RANGE -> batch.deleteRange(request.getDeleteRange(), answer);
             case TXN -> batch.txn(request.getTxn(), answer);
             case COMPACTION -> batch.compact(request.getCompaction());
+            case RAISE_REVISION -> batch.raise(request.getRaiseRevision());
             case MEMBER_ATTRIBUTES -> batch.remember(request.getMemberAttributes());
             case RETIRE_MEMBER -> batch.retire(request.getRetireMember());
             case CLAIM_MEMBER -> batch.claim(request.getClaimMember());

@@ -1,5 +1,6 @@
 package io.raftkv.server.state;
 
+import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
@@ -58,10 +59,10 @@ public final class MvccStore {
     private volatile @Nullable StoreState settled;
 
     /**
-     * The users and roles. They change before the other data of a batch becomes visible, so they are at least as new as
-     * any data that was read before.
+     * The users and roles that decide requests. A change is durable before it is published here, because a member must not return to
+     * older permissions after a crash. Null while a snapshot is installed.
      */
-    private volatile AuthState auth;
+    private volatile @Nullable AuthState auth;
 
     private volatile Runnable listener = () -> {};
     private final List<Runnable> writeListeners = new CopyOnWriteArrayList<>();
@@ -118,6 +119,11 @@ public final class MvccStore {
         store.flush();
     }
 
+    /** See {@link OrderedStore#isDamaged}. */
+    public boolean isDamaged() {
+        return store.isDamaged();
+    }
+
     /** A snapshot for another member, with at least one applied entry; see {@link OrderedStore#snapshot}. */
     public Snapshot snapshot(long id) {
         return store.snapshot(id, frozen -> StoreState.of(frozen).appliedIndex());
@@ -141,13 +147,14 @@ public final class MvccStore {
                 () -> "a snapshot up to entry " + lastIncludedIndex + " would undo applied entries, " + state);
         compaction.restartAfter(() -> {
             settled = null;
+            auth = null;
             recentEvents.clear();
             store.install(lastIncludedIndex, received -> {
                 state.checkReceived(received, lastIncludedIndex);
                 caches.clear(StoreState.of(received).revision()); // before any read can see the new state
-                auth = AuthRecords.read(received);
             });
             try (var view = store.view()) {
+                auth = AuthRecords.read(view);
                 state = StoreState.of(view);
                 alarms = ActiveAlarms.of(view);
                 publish(CatalogRecords.read(view));
@@ -271,16 +278,26 @@ public final class MvccStore {
         return header(state.revision());
     }
 
-    /** The current users and roles. */
+    /**
+     * The current users and roles. They are at least as new as those under which any data that was read before was written. If they
+     * restrict clients, a crash does not lose them.
+     */
     public AuthState auth() {
-        return auth;
+        var current = auth;
+        if (current != null) {
+            return current;
+        }
+        try (var view = store.view()) {
+            return AuthRecords.read(view);
+        }
     }
 
-    /** What a caller may do according to the users and roles in a view. */
+    /** What a caller may do according to the users and roles in a view, without a change that is not durable yet. */
     Access access(ReadView view, StoreState now, Caller caller) {
-        var current = auth;
+        var current = auth();
+        boolean isCurrent = current.changedAt() == now.authChangedAt() || now.appliedIndex() > state.appliedIndex();
         return new Access(
-                current.changedAt() == now.authChangedAt() ? current : AuthRecords.read(view),
+                isCurrent ? current : AuthRecords.read(view),
                 caller,
                 (lease, from) -> LeaseRecords.firstKey(view, lease, from));
     }
@@ -308,11 +325,25 @@ public final class MvccStore {
         return alarms;
     }
 
+    /** Whether the alarm CORRUPT names the member in {@linkplain #respondWith whose name} this store responds. Clients must not read it then. */
+    public boolean isCorrupt() {
+        if (alarms.list().isEmpty()) {
+            return false;
+        }
+        long self = header().getMemberId();
+        return self != 0 && alarms.has(self, AlarmType.CORRUPT);
+    }
+
     /** The attributes of all members that have announced any. */
     public List<MemberAttributes> memberAttributes() {
         try (var view = store.view()) {
             return MemberRecords.all(view);
         }
+    }
+
+    /** Whether a member has announced itself, which it does only after it has caught up. Before that, it may have claimed its id. */
+    public boolean hasAnnounced(long member) {
+        return memberAttributes().stream().anyMatch(known -> known.getId() == member && known.getClaim() == 0);
     }
 
     /** The ids of members whose removal was requested. */
@@ -373,6 +404,12 @@ public final class MvccStore {
         return store.liveSizeInBytes();
     }
 
+    /** Whether these users and roles may decide a request differently from the current ones. */
+    boolean changesPermissions(AuthState next) {
+        var current = auth();
+        return next.changedAt() != current.changedAt() && (next.isEnabled() || current.isEnabled());
+    }
+
     /** Makes the writes of a batch and the resulting state visible. */
     void commit(
             StoreTransaction transaction,
@@ -382,8 +419,11 @@ public final class MvccStore {
             StoreState next,
             AuthState nextAuth) {
         settled = null;
-        auth = nextAuth;
         leases.commit(transaction, changedLeases);
+        if (changesPermissions(nextAuth)) {
+            store.flush();
+        }
+        auth = nextAuth;
         recentEvents.add(events);
         alarms = nextAlarms;
         var before = state;

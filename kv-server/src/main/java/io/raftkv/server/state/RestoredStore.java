@@ -23,6 +23,7 @@ import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -39,6 +40,7 @@ public final class RestoredStore implements AutoCloseable {
     private final Set<Long> leases = new HashSet<>();
     private AuthState auth = AuthState.INITIAL;
     private boolean hasCatalog;
+    private OptionalLong pendingBump = OptionalLong.empty();
     private int maxInlineBytes = Integer.MAX_VALUE;
     private StoreTransaction transaction;
     private int writes;
@@ -138,6 +140,11 @@ public final class RestoredStore implements AutoCloseable {
         addMark(revision, false);
     }
 
+    /** Leaves raising the revision to the log; see {@link StoreState#pendingBump}. */
+    public void raiseLater(long bump) {
+        pendingBump = OptionalLong.of(bump);
+    }
+
     private void addMark(long revision, boolean isDeletion) {
         last = Revision.firstOf(revision);
         put(last, isDeletion, KeyValue.getDefaultInstance());
@@ -169,7 +176,8 @@ public final class RestoredStore implements AutoCloseable {
                                         maxInlineBytes < Integer.MAX_VALUE
                                                 ? StoreState.Format.SEPARATE_VALUES
                                                 : StoreState.Format.KEYS))
-                .withAuthChangedAt(auth.changedAt());
+                .withAuthChangedAt(auth.changedAt())
+                .withPendingBump(pendingBump);
         transaction.put(Space.META, StoreState.KEY, state.encode());
         commit();
         store.flush();

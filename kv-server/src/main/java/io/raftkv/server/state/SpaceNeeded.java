@@ -25,7 +25,7 @@ public final class SpaceNeeded {
             case TXN -> by(request.getTxn());
             case GRANT_LEASE, REQUEST_NOT_SET -> LEASE_BYTES;
             case SESSION_WRITE -> by(request.getSessionWrite().getWrite());
-            case DELETE_RANGE, COMPACTION, REVOKE_LEASE, RENEW_LEASES, JUDGE_LEASES, ALARM -> 0;
+            case DELETE_RANGE, COMPACTION, RAISE_REVISION, REVOKE_LEASE, RENEW_LEASES, JUDGE_LEASES, ALARM -> 0;
             case MEMBER_ATTRIBUTES, RETIRE_MEMBER, CLAIM_MEMBER ->
                 0; // adding a member with a larger disk may solve the problem
             case CHANGE_CATALOG -> 0; // so may moving or removing a keyspace

@@ -162,6 +162,11 @@ public interface OrderedStore extends AutoCloseable {
         return KeyMemory.NONE;
     }
 
+    /** Whether a read has found a wrong checksum in the files of this store, which it may share. Does not block. */
+    default boolean isDamaged() {
+        return false;
+    }
+
     /** Whether the disk can take so many bytes, besides what the log needs. */
     default boolean hasSpaceFor(long bytes) {
         return true;

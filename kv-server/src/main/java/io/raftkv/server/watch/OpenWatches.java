@@ -47,6 +47,7 @@ final class OpenWatches {
     private final Map<Object, Integer> countByConnection = new HashMap<>();
     private final AtomicInteger count = new AtomicInteger();
     private long bytes;
+    private volatile double usage;
 
     /** The state of the users and roles for which {@link #cancelForbidden} has checked all watches. */
     private long permissionsCheckedAt;
@@ -73,6 +74,15 @@ final class OpenWatches {
     /** The number of watches. Any thread may call this. */
     int count() {
         return count.get();
+    }
+
+    /** The used part of the limit on their number or their memory, whichever is larger. Any thread may call this. */
+    double usage() {
+        return usage;
+    }
+
+    private void updateUsage() {
+        usage = Math.max((double) count.get() / limits.watches(), (double) bytes / limits.bytes());
     }
 
     /** Returns the memory of all watches to the other keyspaces. The loop must have ended. */
@@ -233,6 +243,7 @@ final class OpenWatches {
         bytes += watch.sizeInBytes();
         limits.shared().add(watch.sizeInBytes());
         count.incrementAndGet();
+        updateUsage();
     }
 
     private void remove(OpenWatch watch) {
@@ -242,6 +253,7 @@ final class OpenWatches {
         bytes -= watch.sizeInBytes();
         limits.shared().add(-watch.sizeInBytes());
         count.decrementAndGet();
+        updateUsage();
         whenRemoved.accept(watch);
     }
 

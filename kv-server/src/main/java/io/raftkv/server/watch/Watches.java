@@ -7,6 +7,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.Scheduler;
+import io.raftkv.server.budget.LimitUsage;
 import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
@@ -84,6 +85,7 @@ public final class Watches implements AutoCloseable {
 
     /** Registers gauges for the number of watches. */
     public void register(MeterRegistry registry) {
+        LimitUsage.register(registry, "watches", open::usage);
         Gauge.builder("raftkv.watches", open::count)
                 .description("Watches of clients on this member")
                 .register(registry);
@@ -159,6 +161,11 @@ public final class Watches implements AutoCloseable {
 
     void carryOut(WatchRequest request, WatchStream stream) {
         if (!open.streams().contains(stream)) {
+            return;
+        }
+        if (request.hasCreateRequest() && store.isCorrupt()) {
+            remove(stream);
+            stream.subscriber().fail(); // the client then tries another member
             return;
         }
         switch (request.getRequestUnionCase()) {

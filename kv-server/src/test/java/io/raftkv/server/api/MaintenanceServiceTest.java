@@ -20,6 +20,7 @@ import io.raftkv.server.store.memory.MemoryStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MaintenanceServiceTest {
@@ -54,7 +55,7 @@ class MaintenanceServiceTest {
 
     private static List<String> errors(RaftNode<KvResult> node, MvccStore store) {
         var call = new TestCall<StatusResponse>();
-        new MaintenanceService(node, store, requests(node, store), null, null, new SimpleMeterRegistry())
+        new MaintenanceService(node, store, requests(node, store), null, null, Map::of, new SimpleMeterRegistry())
                 .status(StatusRequest.getDefaultInstance(), call);
         return call.responses().getFirst().getErrorsList();
     }

@@ -34,9 +34,10 @@ class DamagedCatalogTest implements FuzzTarget {
     public List<byte[]> seeds(Path directory) throws IOException {
         var saved = new BackupCatalog.Entry(BackupCatalog.FIRST, 0, 0, 0, BackupCatalog.State.CURRENT, "0a");
         Files.deleteIfExists(directory.resolve(BackupCatalog.FILE));
-        new BackupCatalog(List.of(saved, new BackupCatalog.Entry("b", 3, 1L << 40, 5)), 7).writeTo(directory);
+        new BackupCatalog(List.of(saved, new BackupCatalog.Entry("b", 3, 1L << 40, 5))).writeTo(directory);
         String written = Files.readString(directory.resolve(BackupCatalog.FILE));
-        String edited = written + "note: [&a !!map {b: !!int 0x1}, {<<: *a}, !!binary AQ==, 2020-01-02, 1.5e3]\n";
+        String edited = written
+                + "revision-floor: 7\nnote: [&a !!map {b: !!int 0x1}, {<<: *a}, !!binary AQ==, 2020-01-02, 1.5e3]\n";
         return List.of(written.getBytes(UTF_8), edited.getBytes(UTF_8));
     }
 

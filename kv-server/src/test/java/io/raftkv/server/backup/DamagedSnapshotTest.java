@@ -36,7 +36,8 @@ class DamagedSnapshotTest implements FuzzTarget {
     private static final int DIGEST_BYTES = 32;
     private static final int MAX_PARTS = 300;
     private static final int MAX_VALUE_BYTES = 1 << 20;
-    private static final StoreRestore RESTORE = new StoreRestore(StoreRestore.AuthPolicy.KEPT, 0);
+    private static final StoreRestore RESTORE =
+            new StoreRestore(StoreRestore.AuthPolicy.KEPT, StoreRestore.Raise.NEVER, 0);
 
     @TempDir
     Path directory;
@@ -90,7 +91,7 @@ class DamagedSnapshotTest implements FuzzTarget {
         TestSnapshots.save(fileOf(FuzzTarget.split(input, MAX_PARTS)), file);
         var data = new MemoryStore();
         try {
-            RESTORE.fill(data, file, MAX_VALUE_BYTES);
+            RESTORE.fill(data, file, MAX_VALUE_BYTES, users -> users);
         } catch (BackupException refused) {
             assertThat(refused.getMessage()).startsWith(file + " is damaged").doesNotContain("\n");
             return false;
@@ -98,7 +99,7 @@ class DamagedSnapshotTest implements FuzzTarget {
         var store = new MvccStore(data);
         var copy = new MemoryStore();
         Files.delete(file);
-        RESTORE.fill(copy, TestSnapshots.save(store, file), MAX_VALUE_BYTES);
+        RESTORE.fill(copy, TestSnapshots.save(store, file), MAX_VALUE_BYTES, users -> users);
         var everything = ByteString.copyFromUtf8("\0");
         var all = RangeRequest.newBuilder()
                 .setKey(everything)

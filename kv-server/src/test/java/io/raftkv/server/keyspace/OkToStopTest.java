@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Changes;
+import io.raftkv.server.catalog.Trouble;
 import io.raftkv.server.proto.CatalogChange;
 import java.util.HashSet;
 import java.util.List;
@@ -54,6 +55,36 @@ class OkToStopTest {
         catalog = catalog.after(Changes.describe(103, "", 1))
                 .after(Changes.move(catalog.named("a").group(), 0, 103, ""));
         assertThat(obstacles(101, true)).containsExactly("a: its replica on n3 is still being copied");
+    }
+
+    @Test
+    void damagedLastCopyMayPauseButNotGoForGood() {
+        add("a", 1, 101L);
+        lose(101, Trouble.DAMAGED);
+
+        assertThat(obstacles(101, true)).isEmpty();
+        assertThat(obstacles(101, false)).singleElement().asString().contains("may have the only copy");
+        assertThat(catalog.needing(101, other -> true)).hasSize(1);
+
+        lose(101, Trouble.MISSING);
+        assertThat(obstacles(101, false)).isEmpty();
+        assertThat(catalog.needing(101, other -> true)).isEmpty();
+    }
+
+    @Test
+    void damagedReplicaMayGoOnlyIfTheOthersAreAMajority() {
+        add("a", 3, 101L, 102L, 103L);
+        lose(101, Trouble.MOVED_ASIDE);
+        assertThat(obstacles(101, false)).isEmpty();
+
+        lose(102, Trouble.MISSING);
+        assertThat(obstacles(101, false)).hasSize(1);
+    }
+
+    private void lose(long machine, Trouble trouble) {
+        long server = catalog.named("a").replicaOn(machine).server();
+        catalog = catalog.after(Changes.lost(catalog.named("a").group(), server, trouble.stored()));
+        behind.add(server);
     }
 
     private void add(String name, int wanted, Long... machines) {

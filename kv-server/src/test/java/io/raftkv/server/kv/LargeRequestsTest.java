@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LargeRequestsTest {
     /** The weights of a key of one byte. */
-    private static final int PLAIN = 324;
+    private static final int PLAIN = 388;
 
-    private static final int LEASED = 486;
+    private static final int LEASED = 502;
 
     private static final LeaseGrantRequest GRANT =
             LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build();
@@ -47,13 +47,12 @@ class LargeRequestsTest {
             member.await(member.replicated().put(Requests.put(key, "").build()));
         }
         return new ReplicatedStore(
-                member.node(),
                 member.store(),
                 new RequestChecker(128),
                 Runnable::run,
                 large,
                 new Proposals(member.node(), 4_096, SpaceQuota.NONE, Long.MAX_VALUE),
-                CompletableFuture.completedFuture(null));
+                new LocalReads(member.node()));
     }
 
     /** Applies the puts of keys that begin with "s", without any limit. */
@@ -87,12 +86,12 @@ class LargeRequestsTest {
     /** A thousandth of the recommended memory, and of the keys that fit into it and that do not. */
     @ParameterizedTest
     @CsvSource({
-        "20, 0, 2000, 2600",
+        "20, 0, 1850, 1950",
         "20, 7, 1400, 1800",
         "128, 7, 655, 850",
         "130, 7, 655, 850",
         "200, 0, 655, 950",
-        "1000, 0, 200, 240",
+        "1000, 0, 195, 240",
         "1000, 7, 130, 160",
         "20000, 0, 10, 13",
         "20000, 7, 7, 9"

@@ -142,6 +142,16 @@ class CertificateExpiryTest {
                 .containsExactly("", "");
     }
 
+    @Test
+    void aPeerCertificateThatOtherMembersWouldRefuseIsAProblem() throws Exception {
+        Path own = keyAndCertificateFor("clientAuth");
+
+        var config = config("--peer-cert-file=" + own, "--peer-key-file=" + own, "--peer-trusted-ca-file=" + own);
+
+        assertThat(TlsFiles.of(config).getFirst().problem())
+                .contains("(--peer-cert-file) is refused by other members", "lacks the extended key usage serverAuth");
+    }
+
     /** One PEM file with a key and its self-signed certificate, which has only this extended key usage. */
     private Path keyAndCertificateFor(String usage) throws Exception {
         Path store = directory.resolve(usage + ".p12");

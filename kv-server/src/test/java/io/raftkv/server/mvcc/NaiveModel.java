@@ -116,6 +116,7 @@ public final class NaiveModel {
                         ROLE_GRANT_PERMISSION,
                         ROLE_REVOKE_PERMISSION,
                         SET_TOKEN_KEY,
+                        RAISE_REVISION,
                         COPY_AUTH -> throw new AssertionError("not about keys");
                 case GRANT_LEASE -> grant(request.getGrantLease());
                 case REVOKE_LEASE -> {

@@ -80,8 +80,8 @@ class StoredLeasesTest {
         }
 
         for (var each : List.of(running, new MvccStore(memory))) {
-            assertThat(each.leases().weightOfKeys(1)).isEqualTo(480 + 6 * 192);
-            assertThat(each.leases().weightOfKeys(2)).isEqualTo(480 + 6 * "moved".length());
+            assertThat(each.leases().weightOfKeys(1)).isEqualTo(496 + 6 * 192);
+            assertThat(each.leases().weightOfKeys(2)).isEqualTo(496 + 6 * "moved".length());
         }
     }
 

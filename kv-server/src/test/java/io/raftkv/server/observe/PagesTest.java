@@ -111,8 +111,10 @@ class PagesTest {
         try (var meters = new Meters("1.2", "40c4a84")) {
             meters.registry().counter("test.events").increment();
 
-            var answer =
-                    new MetricsPage(meters).answer("").toCompletableFuture().join();
+            var answer = new MetricsPage(meters, (client, keyspace) -> true)
+                    .answer("")
+                    .toCompletableFuture()
+                    .join();
 
             assertThat(answer.contentType()).isEqualTo("text/plain; version=0.0.4; charset=utf-8");
             assertThat(answer.body())

@@ -63,7 +63,7 @@ class EtcdSnapshotIT {
             int hash = hash(endpoint);
             var theirs = directory.resolve("theirs");
             run("etcdctl", "--endpoints=" + endpoint, "snapshot", "save", theirs.toString());
-            TestSnapshots.restore(theirs, "--data-dir=" + directory.resolve("back"));
+            TestSnapshots.restore(theirs, "--data-dir=" + directory.resolve("back"), "--bump-revision=0");
             try (var rocks = RocksStore.open(directory.resolve("back").resolve("store"))) {
                 var back = new MvccStore(rocks);
                 assertThat(back.hash(0).hash()).isEqualTo(hash);

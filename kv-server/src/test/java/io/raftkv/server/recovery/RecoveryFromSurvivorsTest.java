@@ -64,7 +64,8 @@ class RecoveryFromSurvivorsTest {
         var report = new ArrayList<String>();
         var progress = new ArrayList<String>();
 
-        new OfflineRecovery(both(), report::add, progress::add, source -> {}).save(directory.resolve("backup"));
+        new OfflineRecovery(both(), report::add, progress::add, (source, failed) -> {})
+                .save(directory.resolve("backup"));
 
         assertThat(report).anyMatch(line -> line.contains(said));
         assertThat(progress).contains("default: saving revision " + (1 + keys));
@@ -113,7 +114,7 @@ class RecoveryFromSurvivorsTest {
 
     private static List<String> dryRun(List<Path> survivors) {
         var report = new ArrayList<String>();
-        assertThatCode(new OfflineRecovery(survivors, report::add, progress -> {}, source -> {})::dryRun)
+        assertThatCode(new OfflineRecovery(survivors, report::add, progress -> {}, (source, failed) -> {})::dryRun)
                 .doesNotThrowAnyException();
         return report;
     }

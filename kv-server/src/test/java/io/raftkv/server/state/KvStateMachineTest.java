@@ -20,6 +20,7 @@ import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.auth.Users;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.KvHash;
@@ -27,6 +28,7 @@ import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.mvcc.Revision;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.Transfer;
+import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
@@ -36,8 +38,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** How log entries change the state. */
 class KvStateMachineTest {
@@ -85,6 +90,64 @@ class KvStateMachineTest {
         machine.apply(List.of(second));
         assertThat(store.range(get("a").build()).getKvs(0)).isEqualTo(pair("a", "2", 2, 3, 2));
         assertThat(store.hash(0)).isEqualTo(hash);
+    }
+
+    static Stream<InternalRequest.Builder> changesOfPermissions() {
+        return Stream.of(
+                Users.forbid("writer", "b", "e"),
+                Users.revoke("ann", "writer"),
+                Users.deleteRole("writer"),
+                Users.delete("ann"),
+                Users.changePassword("ann"),
+                Users.disable());
+    }
+
+    @ParameterizedTest
+    @MethodSource("changesOfPermissions")
+    void crashNeverTakesAMemberBackToOlderPermissions(InternalRequest.Builder change) {
+        applyAll(Users.usual());
+        crash();
+        assertThat(store.auth().isEnabled()).isTrue();
+        long before = store.auth().changedAt();
+
+        applyAll(List.of(change));
+        var served = store.auth();
+        crash();
+
+        assertThat(served.changedAt()).isGreaterThan(before);
+        assertThat(store.auth().settings()).isEqualTo(served.settings());
+        assertThat(store.auth().users()).isEqualTo(served.users());
+        assertThat(store.auth().roles()).isEqualTo(served.roles());
+    }
+
+    @Test
+    void usersThatRestrictNobodyYetCostNoFlush() {
+        applyAll(List.of(Users.add("ann"), Users.addRole("writer")));
+
+        assertThat(store.auth().users()).containsKey("ann");
+        assertThat(machine.durableIndex()).isZero();
+    }
+
+    @Test
+    void writeAfterAChangeOfPermissionsIsNeverVisibleUnderTheEarlierOnes() {
+        var requests = new ArrayList<>(Users.usual());
+        requests.add(InternalRequest.newBuilder().setPut(put("secret", "1")));
+        var revisionsWithUsers = new ArrayList<Long>();
+        store.onWrite(() ->
+                revisionsWithUsers.add(store.auth().isEnabled() ? store.state().revision() : 0));
+
+        applyAll(requests);
+
+        assertThat(revisionsWithUsers).containsExactly(1L, 2L);
+    }
+
+    private void applyAll(List<InternalRequest.Builder> requests) {
+        var entries = new ArrayList<LogEntry>();
+        for (var request : requests) {
+            entries.add(entry(
+                    machine.appliedIndex() + entries.size() + 1, Caller.MEMBER.sign(request.build()).toBuilder()));
+        }
+        assertThat(machine.apply(entries)).allMatch(KvResult.Done.class::isInstance);
     }
 
     @Test

@@ -144,7 +144,7 @@ public final class Log {
     }
 
     /** The metadata of a snapshot of everything up to {@code index}, which must be committed. */
-    SnapshotMetadata snapshotAt(long index) {
+    public SnapshotMetadata snapshotAt(long index) {
         Invariants.check(
                 index <= commitIndex,
                 () -> "a snapshot up to " + index + " would hold more than is committed, which is " + commitIndex);

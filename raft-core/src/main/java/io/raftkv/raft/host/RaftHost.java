@@ -105,7 +105,7 @@ public final class RaftHost implements AutoCloseable {
         });
         host.shared.groupCommit().start();
         host.shared.heartbeats().loop().start();
-        transport.onFreight(host::receive);
+        transport.onFreightWithNonces(host::receive);
         transport.onSuspect(peer -> host.handles.values().forEach(handle -> handle.suspect(peer)));
         transport.beforeOwnMessage(host.shared.heartbeats()::joinOtherTraffic);
         return host;
@@ -142,8 +142,8 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Creates the empty storage of a replica, durably, unless this host {@linkplain #has has} it.
      *
-     * <p>The caller must know that this replica has never run. One that has lost its data would have forgotten its votes
-     * and entries (known bug wiped-voter); replace it by a replica with a new id.
+     * <p>A replica that has run before and lost its data has forgotten its votes and entries (known bug wiped-voter). The members
+     * that know of its earlier run ignore it, and its node fails when it hears from one. Replace it by a replica with a new id.
      *
      * @throws IllegalArgumentException if its group is {@linkplain SharedTransport#ownGroup that of the transport}
      */
@@ -246,19 +246,19 @@ public final class RaftHost implements AutoCloseable {
         failure.completeExceptionally(cause instanceof IOException e ? unusable(directories.disk(), e) : cause);
     }
 
-    private void receive(Freight freight) {
+    private void receive(Freight freight, Map<Long, Long> nonces) {
         switch (freight) {
             case Freight.Heartbeat heartbeat -> shared.heartbeats().receive(heartbeat);
             case Freight.OfMessage(long from, long to, long group, var message) -> {
                 ReplicaHandle handle = handles.get(group);
                 if (handle != null) {
-                    handle.receive(from, message);
+                    handle.receive(from, message, nonces);
                 }
             }
             case Freight.OfSnapshot(long from, long to, long group, var part) -> {
                 ReplicaHandle handle = handles.get(group);
                 if (handle != null) {
-                    handle.receive(from, part);
+                    handle.receive(from, part, nonces);
                 }
             }
         }

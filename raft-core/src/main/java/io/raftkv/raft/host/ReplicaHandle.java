@@ -55,6 +55,7 @@ final class ReplicaHandle implements Host, Transport {
 
     private volatile @Nullable Guest guest;
     private volatile Receiver receiver = Receiver.NONE;
+    private volatile ReplicaNonces nonces;
     private volatile @Nullable Idle idle;
     private volatile boolean isClosed;
     private volatile boolean hasLeft;
@@ -62,6 +63,7 @@ final class ReplicaHandle implements Host, Transport {
     ReplicaHandle(Replica replica, Shared shared) {
         this.replica = replica;
         this.shared = shared;
+        this.nonces = new ReplicaNonces(replica, Introductions.NONE);
     }
 
     // For the host.
@@ -89,15 +91,17 @@ final class ReplicaHandle implements Host, Transport {
         return hasLeft;
     }
 
-    void receive(long host, Message message) {
-        if (accepts(host, message.from(), message.to())) {
-            receiver.receive(message);
+    void receive(long host, Message message, Map<Long, Long> theirs) {
+        Receiver node = receiver; // first, because the nonces are set before it
+        if (accepts(host, message.from(), message.to()) && nonces.admits(message, theirs)) {
+            node.receive(message);
         }
     }
 
-    void receive(long host, SnapshotPart part) {
-        if (accepts(host, part.from(), part.to())) {
-            receiver.receive(part);
+    void receive(long host, SnapshotPart part, Map<Long, Long> theirs) {
+        Receiver node = receiver;
+        if (accepts(host, part.from(), part.to()) && nonces.admits(part.from(), theirs)) {
+            node.receive(part);
         }
     }
 
@@ -202,7 +206,18 @@ final class ReplicaHandle implements Host, Transport {
 
     @Override
     public void start(Receiver newReceiver) {
+        start(newReceiver, Introductions.NONE);
+    }
+
+    @Override
+    public void start(Receiver newReceiver, Introductions introductions) {
+        nonces = new ReplicaNonces(replica, introductions);
         receiver = newReceiver;
+    }
+
+    @Override
+    public boolean sendsNonces() {
+        return true;
     }
 
     /** {@inheritDoc} An address is that of {@link RaftHost#addressOf}. */
@@ -236,14 +251,17 @@ final class ReplicaHandle implements Host, Transport {
 
     @Override
     public int maxPayloadBytes() {
-        return shared.transport().maxPayloadBytes();
+        return Math.max(1, shared.transport().maxPayloadBytes() - ReplicaNonces.MAX_SENT * SharedTransport.NONCE_BYTES);
     }
 
     @Override
     public void send(Message message) {
         long host = hostOf(message.to());
         if (host != 0) {
-            shared.transport().carry(new Freight.OfMessage(shared.self(), host, replica.group(), message));
+            shared.transport()
+                    .carry(
+                            new Freight.OfMessage(shared.self(), host, replica.group(), message),
+                            nonces.toSend(members.keySet()));
         }
     }
 
@@ -251,14 +269,17 @@ final class ReplicaHandle implements Host, Transport {
     public void send(SnapshotPart part) {
         long host = hostOf(part.to());
         if (host != 0) {
-            shared.transport().carry(new Freight.OfSnapshot(shared.self(), host, replica.group(), part));
+            shared.transport()
+                    .carry(
+                            new Freight.OfSnapshot(shared.self(), host, replica.group(), part),
+                            nonces.toSend(members.keySet()));
         }
     }
 
-    /** 0 if nothing can be sent to this server. */
+    /** 0 if nothing can be sent to this server, as before the start, when a message would lack its nonces. */
     private long hostOf(long server) {
         Long host = members.get(server);
-        return isClosed ? 0 : host != null ? host : nonMembers.getOrDefault(server, 0L);
+        return receiver.equals(Receiver.NONE) ? 0 : host != null ? host : nonMembers.getOrDefault(server, 0L);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
@@ -40,11 +41,6 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
     private static final Logger LOG = LoggerFactory.getLogger(StoredStateMachine.class);
 
     private static final int CAUTIOUS_ATTEMPTS = 30;
-
-    /** A method of the state. */
-    private interface Call {
-        void run() throws Exception;
-    }
 
     private final OnDiskState<?> onDisk;
     private final Disk stored;
@@ -406,9 +402,9 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
         }
     }
 
-    private static void call(String method, Call call) throws IOException {
+    private static void call(String method, Uninterrupted.Action<?> call) throws IOException {
         try {
-            call.run();
+            Uninterrupted.run(call);
         } catch (Exception e) {
             throw new IOException("the state's " + method + " method threw " + e, e);
         }

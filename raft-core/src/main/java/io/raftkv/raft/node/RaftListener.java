@@ -75,7 +75,8 @@ public interface RaftListener {
      * <p>Another node may lead already, for example if this process was suspended. So pass the token with each request to
      * another system, and let that system refuse a token that is smaller than one that it has seen.
      *
-     * @param fencingToken the term, which no other leader of this cluster has, and which is greater for each later one
+     * @param fencingToken the term, which no other leader of this cluster has, and which is greater for each later one, also
+     *     after a restore or a recovery
      */
     default void becameLeader(long fencingToken) {}
 

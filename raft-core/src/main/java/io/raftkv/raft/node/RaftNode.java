@@ -167,7 +167,7 @@ public final class RaftNode<R> implements AutoCloseable {
      *     RaftException}, never {@code OutcomeUnknown}. {@link #causeOf} unwraps the exception
      */
     public <T> CompletableFuture<T> query(Supplier<T> question) {
-        var readable = new CompletableFuture<Long>();
+        var readable = new ObservedAnswer<Long>(RequestObserver.NONE, () -> {}, /* expectedTerm= */ 0);
         // Attached before the request is queued, so it runs on the applier, which completes every successful query.
         var answer = readable.thenApply(
                 index -> stateMachine instanceof OnDiskStateMachine<R> onDisk ? onDisk.ask(question) : question.get());
@@ -233,12 +233,21 @@ public final class RaftNode<R> implements AutoCloseable {
         return pipeline.readLog(fromIndex, maxBytes);
     }
 
-    /** A node whose state has diverged still votes and replicates, because its log is intact. */
+    /**
+     * A node whose state has diverged still votes and replicates, because its log is intact. While it is repaired, reads wait, and
+     * proposals get an exception after which a session repeats them.
+     */
     private <T> CompletableFuture<T> submitToState(ClientRequests.Arrival<R> request, CompletableFuture<T> answer) {
-        if (stateMachine instanceof StoredStateMachine<R> stored && stored.hasDiverged()) {
+        if (stateMachine instanceof StoredStateMachine<R> stored
+                && stored.hasDiverged()
+                && !shutdown.hasBegun()
+                && !(stored.isRepairable && request instanceof ClientRequests.Arrival.OfRead)) {
+            String reason = "the server does not answer: " + stored.divergence();
             request.answer()
                     .completeExceptionally(
-                            new RaftException.Stopped("the server does not answer: " + stored.divergence()));
+                            stored.isRepairable
+                                    ? new RaftException.Overloaded(reason)
+                                    : new RaftException.Stopped(reason));
             return forCaller(answer);
         }
         return submit(request, answer);

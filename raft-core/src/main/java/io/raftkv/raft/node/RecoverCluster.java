@@ -1,6 +1,8 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.storage.Disk;
@@ -11,6 +13,8 @@ import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,9 @@ import java.util.TreeMap;
  * <p>A server may not have stored its latest commits, or even learned of them. So recovery keeps all entries
  * of one log. The new cluster may thus have writes whose outcome was unknown to their clients, and it lacks the
  * acknowledged writes that only the lost servers had.
+ *
+ * <p>The lost servers may have reached any term and index, and programs use both as fencing tokens. So the new log begins at a
+ * {@linkplain #startAfter position that grows with the time}. Only a custom {@link StateMachine} keeps its index.
  *
  * <p>Work on copies, because recovery changes the survivor's state machine. For a new cluster of one server:
  *
@@ -35,6 +42,14 @@ import java.util.TreeMap;
  * }</pre>
  */
 public final class RecoverCluster {
+    private static final Instant EPOCH = Instant.parse("2025-01-01T00:00:00Z");
+
+    /** More than a cluster sustains, and few enough that an index has 48 bits for 80 years. */
+    private static final long ENTRIES_PER_MILLISECOND = 100;
+
+    /** A minute of the clock. A cluster that begins ahead of the clock has greater tokens than any that is restored meanwhile. */
+    private static final long MARGIN = 60_000 * ENTRIES_PER_MILLISECOND;
+
     /**
      * A server of the new cluster.
      *
@@ -58,6 +73,13 @@ public final class RecoverCluster {
      * @throws StorageException if a disk fails
      */
     public static Survivor run(List<Survivor> survivors, Configuration configuration, List<NewServer> servers) {
+        return run(survivors, configuration, servers, floorByClock());
+    }
+
+    /** Like {@link #run(List, Configuration, List)}, for a simulation. With a floor of 0, the new log continues the old one. */
+    @Internal
+    public static Survivor run(
+            List<Survivor> survivors, Configuration configuration, List<NewServer> servers, long floor) {
         var ids = servers.stream()
                 .map(server -> server.identity().serverId())
                 .sorted()
@@ -72,10 +94,44 @@ public final class RecoverCluster {
         best.applyAll(index -> {});
         long nonce = new SecureRandom().nextLong();
         for (NewServer server : servers) {
-            createLog(server, best.copyTo(server, configuration), configuration, nonce);
+            best.copyTo(server);
+            LogPosition start = above(best.lastApplied(), floor);
+            long term = start.term();
+            if (server.stateMachine() instanceof StoredStateMachine<?> stored) {
+                stored.persistAs(start.index());
+            } else {
+                start = new LogPosition(best.lastApplied().index(), term);
+            }
+            var metadata = start.index() == 0 ? SnapshotMetadata.NONE : new SnapshotMetadata(start, configuration);
+            createLog(server, metadata, term, configuration, nonce);
         }
         servers.forEach(server -> MarkerFile.INCOMPLETE.clear(server.disk()));
         return best;
+    }
+
+    /**
+     * Where the log of a restored or recovered cluster must begin. The term and the index exceed those of the former cluster, also of
+     * one that was restored from the same data before, unless this machine's clock is behind the time of that restore.
+     *
+     * @param last the end of the data that the new cluster has
+     */
+    @Internal
+    public static LogPosition startAfter(LogPosition last) {
+        return above(last, floorByClock());
+    }
+
+    /** A clock that was never set counts as a day after the epoch. */
+    private static long floorByClock() {
+        long millis = Duration.between(EPOCH, Instant.now()).toMillis();
+        return ENTRIES_PER_MILLISECOND * Math.max(millis, Duration.ofDays(1).toMillis());
+    }
+
+    /** Data that is ahead of the clock still needs a margin for what followed it. */
+    static LogPosition above(LogPosition last, long floor) {
+        long margin = floor == 0 ? 0 : MARGIN;
+        return new LogPosition(
+                last.index() < floor ? floor : last.index() + margin,
+                last.term() < floor ? floor : last.term() + margin);
     }
 
     /**
@@ -102,7 +158,7 @@ public final class RecoverCluster {
         requireEmpty(server);
         MarkerFile.INCOMPLETE.set(disk);
         machine.persistAs(start.lastIncluded().index());
-        createLog(server, start, start.configuration(), new SecureRandom().nextLong());
+        createLog(server, start, start.lastIncluded().term(), start.configuration(), new SecureRandom().nextLong());
         MarkerFile.INCOMPLETE.clear(disk);
     }
 
@@ -117,12 +173,17 @@ public final class RecoverCluster {
     }
 
     /** Creates a new server's log and stores the bootstrap nonces, because a server that starts with data generates none itself. */
-    private static void createLog(NewServer server, SnapshotMetadata start, Configuration configuration, long nonce) {
+    private static void createLog(
+            NewServer server, SnapshotMetadata start, long term, Configuration configuration, long nonce) {
         RaftStorage.bootstrap(server.disk(), server.identity(), start);
         var nonces = new TreeMap<>(Map.of(Participants.INITIAL_VOTERS, nonce));
         configuration.members().forEach(member -> nonces.put(member, nonce));
         try (var created = RaftStorage.open(server.disk(), server.identity(), Survivor.WITHOUT_PREALLOCATION)) {
             created.participants().addNonces(nonces);
+            if (term > start.lastIncluded().term()) {
+                created.write(List.of(new Effects.Write.TermAndVote(term, 0)));
+                created.sync();
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.common.Internal;
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.InMemoryStateMachine.Checksum;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,9 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
     volatile FreeSpace space;
 
     private volatile boolean hasDiverged;
+    volatile boolean isRepairable = true;
+    private volatile long differingIndex;
+    private final AtomicLong replacements = new AtomicLong();
 
     /** Guards the next four fields. Never held during an fsync of the library. */
     final Object memory = new Object();
@@ -107,6 +112,45 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         return hasDiverged;
     }
 
+    /** Whether this server is silenced until it has loaded the leader's state. */
+    @Internal
+    public boolean awaitsRepair() {
+        return hasDiverged && isRepairable;
+    }
+
+    /**
+     * Whether a snapshot that ends at this entry repairs the state. After an older one, this server would apply the commands again that
+     * have made it differ. Before the durable state, the log may lack entries.
+     */
+    @Internal
+    public boolean isRepairedBy(long lastIncludedIndex) {
+        return awaitsRepair() && lastIncludedIndex >= Math.max(differingIndex, durableIndex());
+    }
+
+    /** Notes the entry after which a comparison has found this state to differ. */
+    @Internal
+    public void differsAt(long index) {
+        differingIndex = index;
+    }
+
+    /** Whether the leader's state may replace one that differs. */
+    @Internal
+    public boolean isRepairable() {
+        return isRepairable;
+    }
+
+    /** Lets a state that differs stay as it is. */
+    @Internal
+    public void forbidRepair() {
+        isRepairable = false;
+    }
+
+    /** How often a snapshot has begun to replace the state. That may take it back to an earlier entry. */
+    @Internal
+    public long replacements() {
+        return replacements.get();
+    }
+
     /** Silences this server durably, or ends that. */
     @Internal
     public void setDiverged(boolean differs) {
@@ -140,7 +184,7 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         synchronized (memory) {
             for (var command : commands) {
                 isConsistent = false;
-                answers.add(runner.apply(command));
+                Uninterrupted.run(() -> answers.add(runner.apply(command)));
                 isConsistent = true;
                 appliedIndex = command.index();
                 if (!wanted.isEmpty()) {
@@ -215,14 +259,14 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
                 throw new IOException("the state has failed, or is closed");
             }
             header.writeTo(out);
-            state.save(out);
+            Uninterrupted.run(() -> state.save(out));
         }
     }
 
     /** Loads what follows the header. The bytes have passed their checksum. */
     void load(InputStream in) throws IOException {
         try {
-            state.load(new DataInputStream(in));
+            Uninterrupted.run(() -> state.load(new DataInputStream(in)));
         } catch (EOFException e) {
             throw new IOException("the state's load method reads more than its save method has written", e);
         }
@@ -370,6 +414,7 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
                         + "/inbox that ends at entry " + lastIncludedIndex + ", but its log begins after that entry");
             }
 
+            replacements.incrementAndGet();
             try {
                 replaceBy(manifest);
             } catch (IOException e) {

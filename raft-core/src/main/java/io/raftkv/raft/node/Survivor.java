@@ -4,7 +4,6 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PersistentState;
-import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
@@ -50,10 +49,11 @@ public final class Survivor implements AutoCloseable {
      * machine then contains entries that may never be committed. So work on a copy.
      *
      * @param stateMachine with the state that belongs to this log; no other method of it has been called
-     * @throws StorageException if the data is damaged, in use, or belongs to another server
+     * @throws StorageException if the data is damaged, in use, belongs to another server, or is known to differ from that of a majority
      */
     public static Survivor open(Disk disk, Identity identity, StateMachine<?> stateMachine) {
         MarkerFile.INCOMPLETE.requireAbsent(disk);
+        MarkerFile.DIVERGED.requireAbsent(disk);
         var storage = RaftStorage.open(disk, identity, WITHOUT_PREALLOCATION);
         try {
             return new Survivor(identity, storage, stateMachine, stateMachine.appliedIndex());
@@ -193,17 +193,14 @@ public final class Survivor implements AutoCloseable {
         return positionAt(appliedIndex);
     }
 
-    /** Gives the state to a new server, and returns where its log must begin. */
-    SnapshotMetadata copyTo(RecoverCluster.NewServer server, Configuration configuration) {
-        var start = SnapshotMetadata.NONE;
+    /** Gives the state to a new server. */
+    void copyTo(RecoverCluster.NewServer server) {
         if (appliedIndex > 0) {
             try (var snapshot = stateMachine.snapshot()) {
                 transfer(snapshot, server.stateMachine());
-                start = new SnapshotMetadata(lastApplied(), configuration);
             }
             server.stateMachine().install(appliedIndex);
         }
-        return start;
     }
 
     private static void transfer(Snapshot snapshot, StateMachine<?> target) {

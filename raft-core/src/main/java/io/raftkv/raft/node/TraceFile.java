@@ -81,7 +81,9 @@ public final class TraceFile implements StepObserver, AutoCloseable {
         if (Files.exists(file)) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
         }
-        out = Files.newOutputStream(file);
+        // A trace shows commands, and only its owner may read a temporary file.
+        Path created = Files.createTempFile(file.toAbsolutePath().resolveSibling(""), "trace", null);
+        out = Files.newOutputStream(Files.move(created, file, StandardCopyOption.REPLACE_EXISTING));
         written = 0;
     }
 

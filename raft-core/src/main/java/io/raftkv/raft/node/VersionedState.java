@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 public interface VersionedState<R> extends InMemoryStateMachine.State<R> {
     /** What is known about a command beside its bytes. It is the same on every server. */
     interface Context {
-        /** The index of its log entry. Indexes ascend with gaps, and begin anew in a cluster that was restored from a backup. */
+        /** The index of its log entry. Indexes ascend with gaps, also across a restore or a recovery. */
         long index();
 
         /** The version in force. */

@@ -29,7 +29,8 @@ final class Backup {
 
     private Backup() {}
 
-    static void write(Path file, long clusterId, LongSupplier term, StoredStateMachine<?> machine) {
+    /** @param check runs when the state is written, and may throw to leave the file as it was */
+    static void write(Path file, long clusterId, LongSupplier term, StoredStateMachine<?> machine, Runnable check) {
         var directory = NioDisk.open(file.toAbsolutePath().resolveSibling(".")).withPrivateFiles();
         try {
             synchronized (WRITING) {
@@ -45,6 +46,7 @@ final class Backup {
                     };
                     var state = new ChunkedOutput(afterHeader);
                     machine.exportTo(state);
+                    check.run();
                     afterHeader.accept(state.rest(), state.passedBytes());
                 });
             }

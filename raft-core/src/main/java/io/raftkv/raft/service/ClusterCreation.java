@@ -88,7 +88,8 @@ record ClusterCreation(
                 var machine = StoredStateMachine.of(disk, state);
                 opened.add(machine);
                 long term = Backup.load(file, saved -> requireNewClusterId(file, saved), machine);
-                var start = new SnapshotMetadata(new LogPosition(1, term), alone());
+                // A backup has no index. If its cluster was restored itself, the term shows where the indexes began.
+                var start = new SnapshotMetadata(RecoverCluster.startAfter(new LogPosition(term, term)), alone());
                 return new Content(() -> RecoverCluster.fromStateMachine(machine, identity, start), null);
             });
         } finally {
@@ -102,8 +103,7 @@ record ClusterCreation(
     }
 
     /** Returns the report. */
-    List<String> recover(
-            Supplier<ClientSessions> states, List<Path> directories, Set<String> skipped, boolean refusesSilenced) {
+    List<String> recover(Supplier<ClientSessions> states, List<Path> directories, Set<String> skipped) {
         var report = new ArrayList<String>();
         var survivors = new LinkedHashMap<Survivor, StoredStateMachine<?>>();
         var opened = new ArrayList<StoredStateMachine<?>>();
@@ -112,9 +112,6 @@ record ClusterCreation(
                 for (Path survivor : directories) {
                     Identity owner = ownerOf(survivor, survivors.keySet());
                     var old = NioDisk.open(survivor);
-                    if (refusesSilenced) {
-                        MarkerFile.DIVERGED.requireAbsent(old);
-                    }
                     var machine = StoredStateMachine.of(old, states.get());
                     opened.add(machine);
                     PoisonEntries.requireNotApplied(
@@ -149,11 +146,11 @@ record ClusterCreation(
         StoredStateMachine<?> machine = Objects.requireNonNull(survivors.get(best));
         StateRunner.of(machine).skipped().forEach(entry -> report.add("log entry " + entry + " was skipped"));
         var state = (ClientSessions) machine.state();
-        LogPosition position = last.index() == 0 ? new LogPosition(1, 1) : last;
+        LogPosition position = RecoverCluster.startAfter(last);
         return new Content(
                 state.partOnDisk().isEmpty()
                         ? () -> write(state, position, fresh -> fresh.continueFrom(StateRunner.of(machine)))
-                        : () -> copy(best, states.get(), position),
+                        : () -> copy(best, states.get()),
                 new CreationGuard.Source(best.identity().clusterId(), nonces, servers, best.configuration(), last));
     }
 
@@ -168,11 +165,7 @@ record ClusterCreation(
     }
 
     /** A state on disk is bound to the survivor's directory, so a new one receives its checkpoint. */
-    private void copy(Survivor survivor, ClientSessions empty, LogPosition position) {
-        if (survivor.lastApplied().index() == 0) {
-            write(empty, position, fresh -> {});
-            return;
-        }
+    private void copy(Survivor survivor, ClientSessions empty) {
         var machine = StoredStateMachine.of(disk, empty);
         try {
             RecoverCluster.run(

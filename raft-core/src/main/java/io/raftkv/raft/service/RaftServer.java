@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -165,10 +166,35 @@ public final class RaftServer implements AutoCloseable {
     }
 
     private CompletableFuture<ByteBuffer> concurrently(Supplier<ByteBuffer> answer) {
+        Function<Runnable, ByteBuffer> query = check -> StateRunner.of(machine).query(() -> {
+            check.run();
+            return answer.get();
+        });
         return Fence.current()
-                .around(node.read()
-                        .thenApplyAsync(index -> StateRunner.of(machine).query(answer), readers)
+                .around(afterRead(query, readers)
                         .whenCompleteAsync((result, failure) -> {}, Thread::startVirtualThread));
+    }
+
+    /**
+     * Uses the state after a linearizable read, beside the applier. Meanwhile the state may turn out to differ, or its repair may take
+     * it back to an earlier entry. So the work must run the check that it gets, and is repeated if that throws.
+     */
+    private <T> CompletableFuture<T> afterRead(Function<Runnable, T> work, Executor executor) {
+        long replacements = machine.replacements();
+        Runnable check = () -> {
+            if (machine.hasDiverged() || machine.replacements() != replacements) {
+                throw new StateReplaced();
+            }
+        };
+        return node.read()
+                .thenApplyAsync(index -> work.apply(check), executor)
+                .exceptionallyCompose(failure -> RaftNode.causeOf(failure) instanceof StateReplaced
+                        ? afterRead(work, executor)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static final class StateReplaced extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
     /** The {@linkplain VersionedState version} in force at this server. A command that is proposed now gets this one or a later one. */
@@ -198,20 +224,22 @@ public final class RaftServer implements AutoCloseable {
      * @return fails like {@link #query}, or with a {@link StorageException}
      */
     public CompletableFuture<Void> backup(Path file) {
-        var written = node.read()
-                .thenRunAsync(
-                        () -> Backup.write(file, clusterId, node::term, machine),
-                        Thread.ofPlatform().name("raft-backup")::start);
-        return Fence.current().around(written);
+        Function<Runnable, Path> write = check -> {
+            Backup.write(file, clusterId, node::term, machine, check);
+            return file;
+        };
+        return Fence.current()
+                .around(afterRead(write, Thread.ofPlatform().name("raft-backup")::start)
+                        .thenRun(() -> {}));
     }
 
     /**
      * Compares what the members' states save after the same command, so equal states must save equal bytes. A difference is logged as
-     * an error, and counted in the meter {@code raft.state.differences}. No member stops answering, unless it has {@linkplain
-     * Builder#silenceIfStateDiffers asked for that}. Blocks for some seconds.
+     * an error, and counted in the meter {@code raft.state.differences}. A member that a majority outvotes answers nothing
+     * until it has loaded the leader's state, and its requests wait meanwhile. Blocks for some seconds.
      */
     public StateChecksums compareStates() throws InterruptedException {
-        return comparison.compare(node.status().configuration());
+        return comparison.compare(node);
     }
 
     /**
@@ -374,9 +402,8 @@ public final class RaftServer implements AutoCloseable {
         }
 
         /**
-         * Lets this server refuse commands, queries and backups, also after a restart, once a comparison has found that its state saves
-         * other bytes than those of a majority of the voters. That majority must not be silenced itself, and cached results of commands
-         * do not count. The server answers again when a comparison finds it equal, or when it starts without this setting.
+         * Lets this server keep a state that a majority has outvoted, instead of loading the leader's. It refuses commands, queries and
+         * backups, also after a restart, until a comparison finds it equal or it starts without this setting.
          */
         public Builder silenceIfStateDiffers() {
             assembly.silencesIfStateDiffers = true;
@@ -470,12 +497,7 @@ public final class RaftServer implements AutoCloseable {
          * @throws IllegalArgumentException if a survivor has no data, or its cluster is the new one or not that of the others
          */
         public List<String> initFromSurvivors(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
-            return assembly.creation()
-                    .recover(
-                            () -> withSessions(states.get()),
-                            List.of(survivors),
-                            assembly.skipped,
-                            assembly.silencesIfStateDiffers);
+            return assembly.creation().recover(() -> withSessions(states.get()), List.of(survivors), assembly.skipped);
         }
 
         /**

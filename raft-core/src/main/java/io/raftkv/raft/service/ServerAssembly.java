@@ -181,7 +181,7 @@ final class ServerAssembly {
             var service = new ClientService(config.clusterId(), registry);
             var channels = new PeerChannels(network(List.of()).security());
             var peers = new StatePeers(identity, channels);
-            var states = new StateService(identity, machine, state, silencesIfStateDiffers);
+            var states = new StateService(identity, machine, state);
             var comparison = new StateComparison(peers, states, machine, registry);
             restoreSilence(disk, machine);
             PoisonEntries.skip(skipped, machine, peers, known());
@@ -192,9 +192,7 @@ final class ServerAssembly {
                     comparison.repeat(started, comparisonInterval);
                 }
                 states.serve(started);
-                if (silencesIfStateDiffers) {
-                    comparison.compareIfSilenced(started);
-                }
+                comparison.compareIfSilenced(started);
                 if (StateRunner.of(machine).version() < state.maxVersion()) {
                     started.addListener(
                             RaftListener.whileLeader(new ApplicationUpgrade(started, StateRunner.of(machine), peers)));
@@ -208,18 +206,10 @@ final class ServerAssembly {
     }
 
     private void restoreSilence(Disk disk, StoredStateMachine<?> machine) {
-        if (!MarkerFile.DIVERGED.isSet(disk)) {
-            return;
-        }
         if (silencesIfStateDiffers) {
-            machine.setDiverged(true);
-        } else {
-            LOG.warn(
-                    "this server was silenced because its state differed, and answers again because it runs without"
-                            + " silenceIfStateDiffers; check it with compareStates directory={}",
-                    directory);
-            MarkerFile.DIVERGED.clear(disk);
+            machine.forbidRepair();
         }
+        machine.setDiverged(MarkerFile.DIVERGED.isSet(disk));
     }
 
     /** A first start that was interrupted, or waited in vain, leaves an identity, too. */

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class StateComparison {
     private static final Duration LEAD = Duration.ofMillis(500);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HANDOVER_PAUSE = Duration.ofSeconds(5);
 
     /** All members pause together for a comparison, so by default a large state is compared less often. */
     private static final long BYTES_PER_MINUTE = 4 << 20;
@@ -67,9 +69,8 @@ final class StateComparison {
                         interval != null
                                 ? interval
                                 : Duration.ofMinutes(1 + machine.checksummedBytes() / BYTES_PER_MINUTE));
-                Configuration members = node.status().configuration();
-                if (members.members().size() > 1) {
-                    compare(members);
+                if (node.status().configuration().members().size() > 1) {
+                    compare(node);
                 }
             }
         }));
@@ -78,18 +79,20 @@ final class StateComparison {
     /** A silenced leader compares before it hands over. If all servers are silenced, nobody else would ever release them. */
     void compareIfSilenced(RaftNode<?> node) {
         node.addListener(RaftListener.whileLeader(term -> {
-            if (machine.hasDiverged()) {
+            while (machine.hasDiverged()) { // a transfer may fail
                 try {
-                    compare(node.status().configuration());
+                    compare(node);
                 } finally {
                     own.handOverIfDiverged();
                 }
+                Thread.sleep(HANDOVER_PAUSE);
             }
         }));
     }
 
     /** Blocks until all members have answered or failed, and reports a difference. */
-    StateChecksums compare(Configuration members) throws InterruptedException {
+    StateChecksums compare(RaftNode<?> node) throws InterruptedException {
+        Configuration members = node.status().configuration();
         long before = machine.appliedIndex();
         Thread.sleep(LEAD);
         long now = machine.appliedIndex();
@@ -105,7 +108,7 @@ final class StateComparison {
         List<ChecksumResponse> ofStates = coveringTheState(answers);
         boolean hasOnlySessions = ofStates.isEmpty() && !answers.isEmpty();
         StateChecksums result = atMostCommonIndex(hasOnlySessions ? answers : ofStates, members);
-        tellMembers(result, answers, members);
+        tellMembers(result, answers, members, node.status().leader());
         if (hasOnlySessions && !result.differ()) {
             if (!hasWarnedOfOmission.getAndSet(true)) {
                 LOG.warn(
@@ -125,18 +128,24 @@ final class StateComparison {
                 .toList();
     }
 
-    /** Each member decides itself whether being outvoted silences it. */
-    private void tellMembers(StateChecksums result, List<ChecksumResponse> answers, Configuration members)
+    /** The leader is told first, because the others load its state unless it is silenced. */
+    private void tellMembers(StateChecksums result, List<ChecksumResponse> answers, Configuration members, long leader)
             throws InterruptedException {
         var silencing = new Silencing(
                 answers.stream()
                         .filter(answer -> answer.getIndex() == result.index())
                         .toList(),
                 members.voters());
+        tellEach(silencing, server -> server == leader, members);
+        tellEach(silencing, server -> server != leader, members);
+    }
+
+    private void tellEach(Silencing silencing, LongPredicate receivers, Configuration members)
+            throws InterruptedException {
         var calls = new ArrayList<Future<ComparisonReport>>();
         for (ChecksumResponse answer : silencing.answers()) {
             boolean isOutvoted = silencing.isOutvoted(answer);
-            if (isOutvoted || silencing.isReleased(answer)) {
+            if (receivers.test(answer.getServer()) && (isOutvoted || silencing.isReleased(answer))) {
                 calls.add(tell(answer, isOutvoted, members));
             }
         }
@@ -149,6 +158,7 @@ final class StateComparison {
                 .setAnswer(answer)
                 .setDiffers(isOutvoted)
                 .setIsOutvoted(isOutvoted)
+                .setCanRepair(true)
                 .build();
         if (answer.getServer() == identity.serverId()) {
             return StatePeers.inBackground(() -> own.accept(report));
@@ -168,7 +178,7 @@ final class StateComparison {
             differences.increment();
             LOG.error(
                     "the members have different states after the same commands. Check that apply and its results are deterministic, and that save"
-                            + " writes equal states in the same order; then replace the servers that differ index={} checksums={}",
+                            + " writes equal states in the same order. A server that a majority outvotes loads the leader's state; replace any other that differs index={} checksums={}",
                     result.index(),
                     result.checksums().entrySet().stream()
                             .map(each -> Long.toHexString(each.getKey()) + "=" + Long.toHexString(each.getValue()))

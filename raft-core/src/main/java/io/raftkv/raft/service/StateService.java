@@ -37,17 +37,13 @@ final class StateService extends RaftStatesGrpc.RaftStatesImplBase {
     private final ClientSessions sessions;
     private final Semaphore requests = new Semaphore(MAX_REQUESTS);
 
-    private final boolean maySilence;
-
     /** Guarded by this object's lock, so that no report silences this server after it has answered that it is not silenced. */
     private @Nullable ChecksumResponse lastAnswer;
 
     /** The transport needs this service before the node can start. */
     private volatile @Nullable RaftNode<?> node;
 
-    /** @param maySilence see {@link RaftServer.Builder#silenceIfStateDiffers} */
-    StateService(Identity identity, StoredStateMachine<?> machine, ClientSessions sessions, boolean maySilence) {
-        this.maySilence = maySilence;
+    StateService(Identity identity, StoredStateMachine<?> machine, ClientSessions sessions) {
         this.identity = identity;
         this.machine = machine;
         this.sessions = sessions;
@@ -123,8 +119,11 @@ final class StateService extends RaftStatesGrpc.RaftStatesImplBase {
 
     /** Blocks. Returns the report. */
     synchronized ComparisonReport accept(ComparisonReport report) {
-        if (maySilence && report.getAnswer().equals(lastAnswer) && (report.getIsOutvoted() || !report.getDiffers())) {
-            machine.setDiverged(report.getIsOutvoted());
+        // Without a repair, each false alarm would silence a server for good, so that needs the program's consent.
+        boolean silences = report.getIsOutvoted() && (report.getCanRepair() || !machine.isRepairable());
+        if (report.getAnswer().equals(lastAnswer) && (silences || !report.getDiffers())) {
+            machine.differsAt(report.getAnswer().getIndex());
+            machine.setDiverged(silences);
             handOverIfDiverged();
         }
         return report;

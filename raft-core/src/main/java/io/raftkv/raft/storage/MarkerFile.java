@@ -28,8 +28,8 @@ public enum MarkerFile {
     /** Without this marker, a restarted server would answer again until the next comparison. */
     DIVERGED(
             "has a state that differs from that of a majority after the same commands. Check that apply is deterministic, and that"
-                    + " equal states save equal bytes, and replace this member. To use its state anyway, run the program without"
-                    + " silenceIfStateDiffers");
+                    + " equal states save equal bytes. The server loads the leader's state, unless it runs with silenceIfStateDiffers."
+                    + " To use its own state anyway, stop it and delete the file DIVERGED here");
 
     private final String meaning;
 

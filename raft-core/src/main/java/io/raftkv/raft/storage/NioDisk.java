@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Uninterrupted;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -97,7 +98,7 @@ public final class NioDisk implements Disk {
 
     @Override
     public void createDirectory(String directory) throws IOException {
-        createDurably(resolve(directory));
+        Uninterrupted.run(() -> createDurably(resolve(directory)));
     }
 
     /**
@@ -151,7 +152,7 @@ public final class NioDisk implements Disk {
 
     @Override
     public void forceDirectory(String directory) throws IOException {
-        force(resolve(directory));
+        Uninterrupted.run(() -> force(resolve(directory)));
     }
 
     @Override
@@ -303,19 +304,19 @@ public final class NioDisk implements Disk {
         }
     }
 
-    /** An open file. */
+    /** An open file. A pending interrupt, which the application's code may have left, would close its channel. */
     private record NioFile(String path, FileChannel channel) implements DiskFile {
 
         @Override
         public long size() throws IOException {
-            return channel.size();
+            return Uninterrupted.call(channel::size);
         }
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             int begin = target.position();
             while (target.hasRemaining()) {
-                if (channel.read(target, position + target.position() - begin) < 0) {
+                if (Uninterrupted.call(() -> channel.read(target, position + target.position() - begin)) < 0) {
                     break;
                 }
             }
@@ -324,6 +325,10 @@ public final class NioDisk implements Disk {
 
         @Override
         public void write(ByteBuffer[] sources, long position) throws IOException {
+            Uninterrupted.run(() -> writeAll(sources, position));
+        }
+
+        private void writeAll(ByteBuffer[] sources, long position) throws IOException {
             if (sources.length == 1) { // as most are, and then one system call is enough
                 for (long at = position; sources[0].hasRemaining(); ) {
                     at += channel.write(sources[0], at);
@@ -344,12 +349,12 @@ public final class NioDisk implements Disk {
 
         @Override
         public void truncate(long size) throws IOException {
-            channel.truncate(size);
+            Uninterrupted.run(() -> channel.truncate(size));
         }
 
         @Override
         public void force() throws IOException {
-            channel.force(false);
+            Uninterrupted.run(() -> channel.force(false));
         }
 
         @Override

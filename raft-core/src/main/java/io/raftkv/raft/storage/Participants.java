@@ -37,13 +37,16 @@ public final class Participants {
     private final Disk disk;
     private final CheckedFile file;
     private final Identity identity;
+    private final boolean wasDamaged;
     private volatile Set<Long> ids;
     private volatile Map<Long, Long> nonces;
 
     /** The first nonces that this server has heard. They stand in for the stored ones until those are written. */
     private volatile Map<Long, Long> adopted = Map.of();
 
-    private Participants(Disk disk, CheckedFile file, Identity identity, Set<Long> ids, Map<Long, Long> nonces) {
+    private Participants(
+            Disk disk, CheckedFile file, Identity identity, Set<Long> ids, Map<Long, Long> nonces, boolean wasDamaged) {
+        this.wasDamaged = wasDamaged;
         this.disk = disk;
         this.file = file;
         this.identity = identity;
@@ -78,7 +81,8 @@ public final class Participants {
         if (hasData) {
             ids.add(identity.serverId());
         }
-        return new Participants(disk, file, identity, Set.copyOf(ids), Map.copyOf(nonces));
+        return new Participants(
+                disk, file, identity, Set.copyOf(ids), Map.copyOf(nonces), content == null && file.exists());
     }
 
     /**
@@ -111,6 +115,16 @@ public final class Participants {
         var all = noncesWith(more);
         if (all.size() > nonces.size()) {
             replace(ids, all);
+        }
+    }
+
+    /**
+     * Stores a nonce for this server, unless it has one; durable on return. If the file was damaged, the server may have had one, and
+     * learns it from its peers.
+     */
+    public void addOwnNonce(long nonce) {
+        if (!wasDamaged) {
+            addNonces(Map.of(identity.serverId(), nonce));
         }
     }
 

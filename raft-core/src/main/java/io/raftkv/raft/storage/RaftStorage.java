@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * force-error-ignored). So this object refuses all further calls, and the server must be restarted. The restart writes
  * everything again that may not be on the disk.
  *
- * <p>Used by one thread at a time. That thread must not be interrupted, because the JDK closes the files of an
- * interrupted thread.
+ * <p>Used by one thread at a time. That thread must not be interrupted during a call, because the JDK then closes the file in
+ * use.
  */
 @Internal
 public final class RaftStorage implements AutoCloseable {

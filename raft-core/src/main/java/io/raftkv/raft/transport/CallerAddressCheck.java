@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -61,7 +62,16 @@ final class CallerAddressCheck extends ChannelInboundHandlerAdapter {
                 || addresses.stream()
                         .anyMatch(each -> isSame(NetUtil.createInetAddressFromIpAddressString(each), caller))
                 || names.stream().anyMatch(name -> !name.startsWith("*") && leadsTo(name, caller, lookup))
-                || (!names.isEmpty() && CertificateNames.match(certificate, caller.getCanonicalHostName()));
+                || (!names.isEmpty() && hasName(names, caller.getCanonicalHostName()));
+    }
+
+    /** As in etcd, a wildcard here stands for any number of labels, because the reverse names of pods have several. */
+    private static boolean hasName(List<String> names, String reverseName) {
+        var host = reverseName.toLowerCase(Locale.ROOT);
+        return NetUtil.createByteArrayFromIpAddressString(host) == null // the lookup has found a name
+                && names.stream()
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .anyMatch(name -> name.startsWith("*.") ? host.endsWith(name.substring(1)) : host.equals(name));
     }
 
     private static boolean leadsTo(String name, InetAddress caller, HostLookup lookup) {

@@ -7,6 +7,7 @@ import io.raftkv.raft.transport.proto.RaftProto;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Converts freight to envelopes and back. The envelope of a message names its group and the servers in that group; the
@@ -45,6 +46,14 @@ record FreightCodec(Envelopes own) implements Encoder<Freight> {
             case Freight.Heartbeat f ->
                 own.address(f.from(), f.to()).setHostHeartbeat(encode(f.idle())).build();
         };
+    }
+
+    /** The envelope of a hosted replica's message. */
+    RaftProto.Envelope encode(Freight freight, Map<Long, Long> nonces) {
+        RaftProto.Envelope envelope = encode(freight);
+        return nonces.isEmpty()
+                ? envelope
+                : envelope.toBuilder().putAllNonces(nonces).build();
     }
 
     private Envelopes envelopesOf(long group) {

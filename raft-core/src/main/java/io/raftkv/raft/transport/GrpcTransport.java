@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public final class GrpcTransport implements SharedTransport {
     private final TransportContext context;
     private final PeerTable peers;
     private final FreightCodec codec;
-    private volatile @Nullable Consumer<Freight> freightReceiver;
+    private volatile @Nullable BiConsumer<Freight, Map<Long, Long>> freightReceiver;
     private volatile Receiver ownReceiver = Receiver.NONE;
     private volatile LongConsumer suspectListener = host -> {};
     private volatile Runnable ownMessageListener = () -> {};
@@ -163,9 +164,14 @@ public final class GrpcTransport implements SharedTransport {
 
     @Override
     public void carry(Freight freight) {
+        carry(freight, Map.of());
+    }
+
+    @Override
+    public void carry(Freight freight, Map<Long, Long> nonces) {
         var lanes = peers.find(freight.to());
         if (lanes != null) {
-            lanes.send(freight);
+            lanes.send(freight, nonces);
         }
     }
 
@@ -176,6 +182,11 @@ public final class GrpcTransport implements SharedTransport {
 
     @Override
     public void onFreight(Consumer<Freight> receiver) {
+        onFreightWithNonces((freight, nonces) -> receiver.accept(freight));
+    }
+
+    @Override
+    public void onFreightWithNonces(BiConsumer<Freight, Map<Long, Long>> receiver) {
         freightReceiver = receiver;
     }
 

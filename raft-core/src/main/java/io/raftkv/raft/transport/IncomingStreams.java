@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     private final PeerTable peers;
 
     private final Transport.Receiver receiver;
-    private final Supplier<@Nullable Consumer<Freight>> host;
+    private final Supplier<@Nullable BiConsumer<Freight, Map<Long, Long>>> host;
     private final ConcurrentMap<Key, IncomingStream> streams = new ConcurrentHashMap<>();
 
     /** @param host supplies the receiver of other groups' messages, or null while this server hosts none */
@@ -57,7 +57,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             TransportContext context,
             PeerTable peers,
             Transport.Receiver receiver,
-            Supplier<@Nullable Consumer<Freight>> host) {
+            Supplier<@Nullable BiConsumer<Freight, Map<Long, Long>>> host) {
         this.host = host;
         this.context = context;
         this.peers = peers;
@@ -186,7 +186,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
         var freightReceiver = host.get();
         boolean isFreight = envelope.getGroupId() != config.groupId() || envelope.hasHostHeartbeat();
         if (freightReceiver != null && isFreight && envelope.getClusterId() == config.clusterId()) {
-            freightReceiver.accept(FreightCodec.decode(peer, config.self(), lane, envelope));
+            freightReceiver.accept(FreightCodec.decode(peer, config.self(), lane, envelope), envelope.getNoncesMap());
             return;
         }
         if (envelope.getClusterId() != config.clusterId()

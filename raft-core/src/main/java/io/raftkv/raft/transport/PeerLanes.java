@@ -3,6 +3,7 @@ package io.raftkv.raft.transport;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -73,8 +74,8 @@ final class PeerLanes {
     }
 
     /** Sends freight on its lane, or drops it. */
-    void send(Freight freight) {
-        (freight instanceof Freight.OfSnapshot ? snapshots : consensus).send(freight);
+    void send(Freight freight, Map<Long, Long> nonces) {
+        (freight instanceof Freight.OfSnapshot ? snapshots : consensus).send(freight, nonces);
     }
 
     /** The meters of a lane, for both directions. */

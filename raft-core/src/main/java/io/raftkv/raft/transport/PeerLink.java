@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +81,9 @@ final class PeerLink {
 
     private final long peer;
     private final Lane lane;
+
+    private record Queued(Freight freight, Map<Long, Long> nonces) {}
+
     private final FreightCodec encoder;
     private final PeerMeters meters;
     private final LinkLog linkLog;
@@ -87,7 +91,7 @@ final class PeerLink {
     private final Supplier<String> ownAddress;
     private final TransportContext context;
 
-    private final SendQueue<Freight> queue;
+    private final SendQueue<Queued> queue;
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private volatile boolean connected;
@@ -125,7 +129,10 @@ final class PeerLink {
         meters = new PeerMeters(context.registry(), peer, lane);
         linkLog = new LinkLog(peer, lane, failureIsNews);
         var config = context.config();
-        queue = new SendQueue<>(config.maxQueuedBytes(lane), encoder::sizeOf);
+        queue = new SendQueue<>(
+                config.maxQueuedBytes(lane),
+                queued -> encoder.sizeOf(queued.freight())
+                        + (long) SharedTransport.NONCE_BYTES * queued.nonces().size());
         backoff = new Backoff(config.minBackoff(), config.maxBackoff());
         meters.gauge("connected", "1 if the peer accepts messages", this, link -> link.connected ? 1 : 0);
         meters.gauge("queued.bytes", "Bytes waiting for the connection", queue, SendQueue::bytes);
@@ -162,12 +169,12 @@ final class PeerLink {
     }
 
     /** Sends a message or drops it. Any thread may call it. */
-    void send(Freight message) {
+    void send(Freight message, Map<Long, Long> nonces) {
         if (!connected) {
             meters.dropped(DropReason.UNCONNECTED);
             return;
         }
-        if (!queue.offer(message)) {
+        if (!queue.offer(new Queued(message, nonces))) {
             meters.dropped(DropReason.QUEUE_FULL);
             return;
         }
@@ -386,8 +393,8 @@ final class PeerLink {
         }
     }
 
-    private void write(OutgoingStream open, Freight message) {
-        RaftProto.Envelope envelope = encoder.encode(message);
+    private void write(OutgoingStream open, Queued message) {
+        RaftProto.Envelope envelope = encoder.encode(message.freight(), message.nonces());
         int bytes = envelope.getSerializedSize();
         int maxBytes = context.config().maxMessageBytes();
         if (bytes <= maxBytes) {

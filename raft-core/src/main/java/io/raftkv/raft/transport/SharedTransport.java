@@ -1,5 +1,7 @@
 package io.raftkv.raft.transport;
 
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -9,12 +11,20 @@ import java.util.function.LongConsumer;
  */
 public interface SharedTransport extends Transport {
 
+    /** The most that one nonce adds to a message. */
+    int NONCE_BYTES = 21;
+
     /**
      * Sets the receiver of freight, before or after the start. Freight is dropped until then.
      *
      * @param receiver called by any thread; must not block
      */
     void onFreight(Consumer<Freight> receiver);
+
+    /** Like {@link #onFreight}, and also passes the nonces that were {@linkplain #carry(Freight, Map) sent with it}. */
+    default void onFreightWithNonces(BiConsumer<Freight, Map<Long, Long>> receiver) {
+        onFreight(freight -> receiver.accept(freight, Map.of()));
+    }
 
     /**
      * Sets who is told before each message that the transport's own group sends. Freight that is sent at that moment costs
@@ -38,4 +48,12 @@ public interface SharedTransport extends Transport {
 
     /** Sends freight, with the guarantees of {@link Transport#send(io.raftkv.raft.core.Message)}. */
     void carry(Freight freight);
+
+    /**
+     * Sends the message of a group with its sender's {@linkplain Transport#sendsNonces nonces}. If a transport drops them, hosted
+     * replicas notice neither a lost disk nor a reused id.
+     */
+    default void carry(Freight freight, Map<Long, Long> nonces) {
+        carry(freight);
+    }
 }

@@ -92,7 +92,10 @@ public interface Transport extends AutoCloseable {
         /** A peer that {@linkplain #hasLeader has a leader} was refused, because its {@link #nonces} conflict. */
         default void hearConflict(long peer, Map<Long, Long> nonces) {}
 
-        /** Such a peer also {@linkplain #remembers remembers} a server with this one's id. */
+        /** A peer has sent a message with another nonce for this server's id, so an earlier server had that id. */
+        default void hearOfPredecessor(long peer) {}
+
+        /** A peer whose nonces conflict has a leader, and {@linkplain #remembers remembers} a server with this one's id. */
         default void hearOfDuplicate(long peer) {}
 
         /** The end of this server's log, if it is known. */
@@ -130,6 +133,14 @@ public interface Transport extends AutoCloseable {
 
     /** Whether this transport introduces servers to each other, so that {@link #start(Receiver, Introductions)} works. */
     default boolean introduces() {
+        return false;
+    }
+
+    /**
+     * Whether this transport sends the {@linkplain Introductions#nonces nonces} with each message, because it has no handshake. Every
+     * server then draws a nonce at its first start, so one that returns without its data has another.
+     */
+    default boolean sendsNonces() {
         return false;
     }
 

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -47,7 +48,8 @@ class ReplicatedCounterTest {
     }
 
     @Test
-    void twoGroupsInOneProgramCountApartAndGoOnAfterARestart(@TempDir Path directory) throws IOException {
+    void twoGroupsInOneProgramCountApartAndSurviveARestartButNotOnAnEmptyDisk(@TempDir Path directory)
+            throws IOException {
         var addresses = new TreeMap<Long, InetSocketAddress>();
         var cluster = new TreeMap<Long, String>();
         for (long id = 1; id <= 3; id++) {
@@ -63,6 +65,14 @@ class ReplicatedCounterTest {
         hosts.set(2, TwoCounters.start(3, addresses.get(3L), cluster, directory.resolve("n3")));
         assertThat(add(hosts.get(2).apples(), 2)).isGreaterThanOrEqualTo(42);
         assertThat(add(hosts.get(2).pears(), 0)).isZero();
+
+        hosts.get(2).stop();
+        hosts.set(2, TwoCounters.start(3, addresses.get(3L), cluster, directory.resolve("empty")));
+        assertThat(hosts.get(2).apples().failure())
+                .failsWithin(Duration.ofMinutes(2))
+                .withThrowableThat()
+                .withMessageContaining("has taken part in the cluster before");
+        assertThat(add(hosts.get(0).apples(), 0)).isGreaterThanOrEqualTo(42);
         hosts.forEach(TwoCounters::stop);
     }
 

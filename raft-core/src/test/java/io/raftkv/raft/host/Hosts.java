@@ -1,5 +1,6 @@
 package io.raftkv.raft.host;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.Environment;
@@ -91,6 +92,32 @@ final class Hosts {
         var its = checked.computeIfAbsent(group, any -> new SimulatedGroup(() -> "group " + group, raft -> turns++));
         handles.put(replica, environment.host());
         nodes.put(replica, its.start(config, withStalls(environment, host), counter));
+    }
+
+    /** Closes a replica, and deletes its data. */
+    void delete(long group, long host) {
+        node(group, host).close();
+        host(host).delete(new Replica(group, serverOn(host)));
+    }
+
+    /** Closes a replica, and deletes the file with its nonces. */
+    void deleteNonces(long group, long host) throws IOException {
+        node(group, host).close();
+        var environment = host(host).environmentOf(new Replica(group, serverOn(host)));
+        environment.disk().delete("participants");
+    }
+
+    /** Starts a replica whose node may fail, and whose log need not match those of the others. */
+    void startUnchecked(long group, long host, long... hostsOfVoters) {
+        var replica = new Replica(group, serverOn(host));
+        var members = new TreeMap<Long, String>();
+        LongStream.of(hostsOfVoters).forEach(each -> members.put(serverOn(each), RaftHost.addressOf(each)));
+        host(host).create(replica);
+        var environment = host(host).environmentOf(replica);
+        var config = RaftNodeConfig.of(CLUSTER, RaftConfig.of(replica.server(), Configuration.of(members)))
+                .withStorage(new StorageOptions(16 << 10, 1));
+        var counter = new InMemoryStateMachine<>(environment.disk(), new Counter());
+        nodes.put(replica, RaftNode.start(config, environment, counter, new SimpleMeterRegistry()));
     }
 
     private Environment withStalls(Environment usual, long host) {

@@ -7,6 +7,7 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Participants;
@@ -58,6 +59,19 @@ class RecoverClusterTest {
     @AfterEach
     void close() {
         survivors.forEach(Survivor::close);
+    }
+
+    @Test
+    void restoreOfDataAheadOfTheClockIsOvertakenByALaterRestoreOfOlderData() {
+        long now = 6_000_000_000_000L;
+        long anHourLater = now + 360_000_000;
+        var ahead = new LogPosition(now + 500, now + 5);
+
+        LogPosition first = RecoverCluster.above(ahead, now);
+        LogPosition second = RecoverCluster.above(new LogPosition(9, 2), anHourLater);
+
+        assertThat(first.term()).isStrictlyBetween(ahead.term() + 1_000_000, second.term());
+        assertThat(first.index()).isStrictlyBetween(ahead.index() + 1_000_000, second.index());
     }
 
     @Test

@@ -13,9 +13,12 @@ import io.raftkv.raft.node.status.ObservedCore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class TraceFileTest {
@@ -44,6 +47,16 @@ class TraceFileTest {
         assertThat(earlier.getLast()).doesNotContain(WHOLE_STATE).endsWith("}}");
         assertThat(Files.size(directory.resolve("trace.1"))).isBetween(5_000L, 8_000L);
         assertThat(Files.list(directory)).hasSize(2);
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no POSIX permissions")
+    void otherUsersCannotReadATrace() throws IOException {
+        Path file = directory.resolve("trace");
+
+        TraceFile.open(file, 5_000).close();
+
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test

@@ -85,7 +85,7 @@ class DamagedBackupTest implements FuzzTarget {
             command.putLong(1).putLong(7).putLong(1).putLong(0).putLong(5);
             machine.state().apply(command.flip());
         }
-        Backup.write(directory.resolve("seed"), 1, () -> 1, machine);
+        Backup.write(directory.resolve("seed"), 1, () -> 1, machine, () -> {});
         machine.close();
         return Files.readAllBytes(directory.resolve("seed"));
     }

@@ -171,7 +171,7 @@ class LargeStatesTest extends LoopbackServers {
             var follower = StoredStateMachine.of(NioDisk.open(Path.of(args[0], "follower")), state);
             leader.apply(List.of(new LogEntry(1, 1, EntryType.COMMAND, 0, 0, bytes(0))));
             leader.persist();
-            Backup.write(Path.of(args[0], "backup"), 1, () -> 1, leader);
+            Backup.write(Path.of(args[0], "backup"), 1, () -> 1, leader, () -> {});
             Backup.load(Path.of(args[0], "backup"), cluster -> {}, follower);
             try (var snapshot = leader.snapshot();
                     var receiver = follower.receive(snapshot.manifest())) {

@@ -124,7 +124,7 @@ class PeerSecurityTest {
         assertNoTls(trusted, ofAnotherAuthority);
 
         assertThat(log.lines("cannot reach peer, will keep trying peer=2"))
-                .anyMatch(line -> line.contains("TLS failed: unable to find valid certification path"));
+                .anyMatch(line -> line.contains("TLS failed: the certificate is not signed by a trusted CA"));
         assertThat(log.lines("refused a connection"))
                 .anyMatch(line -> line.endsWith("the peer does not accept our certificate: certificate_unknown"));
     }
@@ -150,7 +150,7 @@ class PeerSecurityTest {
         assertThat(log.lines("TLS failed"))
                 .singleElement()
                 .asString()
-                .contains("No subject alternative DNS name matching localhost found");
+                .contains("not valid for localhost: its subject alternative names are [elsewhere.example]");
     }
 
     @Test

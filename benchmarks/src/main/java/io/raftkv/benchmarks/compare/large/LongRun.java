@@ -154,6 +154,7 @@ final class LongRun implements AutoCloseable {
                         "snapshot",
                         "restore",
                         backup.toString(),
+                        "--bump-revision=0",
                         "--name=n0",
                         "--data-dir=" + servers.dataDirectory(0),
                         "--initial-cluster=n0=" + servers.peerUrl(0),

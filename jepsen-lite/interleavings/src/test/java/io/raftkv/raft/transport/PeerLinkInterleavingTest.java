@@ -41,8 +41,8 @@ class PeerLinkInterleavingTest {
             var link = new PeerLink(new PeerLink.Route(2, loop, () -> "", context), Lane.values()[0], () -> false);
             markConnected(link);
             var message = new Freight.Heartbeat(1, 2, List.of());
-            race.thread(() -> link.send(message), loop::runDue);
-            race.thread(() -> link.send(message), loop::runDue);
+            race.thread(() -> link.send(message, Map.of()), loop::runDue);
+            race.thread(() -> link.send(message, Map.of()), loop::runDue);
             race.atEnd(() -> assertThat(link)
                     .extracting("queue.waiting")
                     .asString()

@@ -8,6 +8,7 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Auth;
+import io.raftkv.client.Backups;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.Get;
@@ -218,6 +219,11 @@ final class OperatorScenario {
         auth.revokePermission("readers", KeyRange.prefix("watched/"));
         requireEqual("the permissions of a role", auth.permissionsOf("readers").permissions(), List.of(permission));
         requireEqual("the users", auth.users().names(), List.of("reader", "root"));
+        try (var second = new KvClient(config.withKeyspace(KEYSPACE))) { // it must not stay open
+            second.auth().addUser(ROOT);
+            second.auth().grantRole("root", "root");
+            second.auth().enable();
+        }
         auth.enable();
         try (var root = new KvClient(asRoot(config));
                 var reader = new KvClient(config.credentials("reader", "old"))) {
@@ -245,7 +251,7 @@ final class OperatorScenario {
         }
     }
 
-    /** The restored server must have the keys, their history since the compaction, the leases and the users. */
+    /** The restored server must have the keys, the leases and the users, at a raised revision. */
     private void restoreBackup() {
         ServerLocation place =
                 ServerLocation.onLoopback(1, temp).getFirst().in(temp.path().resolve("restored"));
@@ -261,16 +267,9 @@ final class OperatorScenario {
             start(place, save(root));
             GetResult found = copy.get(all);
             requireEqual("the keys after a restore", found.pairs(), saved.pairs());
-            requireEqual(
-                    "the revision after a restore",
-                    found.header().revision(),
-                    saved.header().revision());
             require(found.header().clusterId() != saved.header().clusterId(), "a restored cluster has the former id");
-            requireEqual(
-                    "the history after a restore",
-                    copy.get(all.atRevision(old)).pairs(),
-                    root.get(all.atRevision(old)).pairs());
-            requireRefusal("a compacted revision after a restore", () -> copy.get(all.atRevision(2)));
+            require(found.header().revision() > saved.header().revision(), "a restore has not raised the revision");
+            requireRefusal("a former revision after a restore", () -> copy.get(all.atRevision(old)));
             var known = copy.leases().timeToLive(lease);
             String ofLease = " of lease " + Long.toHexString(lease) + " at the server that was restored from a backup";
             requireEqual("the TTL" + ofLease, known.granted(), Duration.ofHours(1));
@@ -278,7 +277,7 @@ final class OperatorScenario {
             requireEqual(
                     "the next revision after a restore",
                     copy.put("backup", "3").header().revision(),
-                    saved.header().revision() + 1);
+                    found.header().revision() + 1);
             requireUsers(" after a restore", restored);
         }
     }
@@ -290,7 +289,7 @@ final class OperatorScenario {
         }
         Path file = temp.path().resolve("backup.db");
         try (var output = Files.newOutputStream(file)) {
-            root.snapshot(member, output);
+            root.backups().snapshot(member, "", Backups.Source.CURRENT, output);
             return file;
         } catch (IOException e) {
             throw new HarnessException("cannot write " + file + ": " + e, e);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that what a store keeps in memory is what a restart would read from its records. A difference otherwise shows only
@@ -45,6 +46,24 @@ public final class StoredStateWatch {
                 });
             }
         }));
+    }
+
+    /**
+     * Checks that a restart has not taken a server back to older permissions than those by which it has served. Ends the simulation
+     * with an {@link AssertionError} otherwise.
+     *
+     * @param before the store that the server used until it stopped; null at its first start
+     */
+    public static void checkPermissions(long server, @Nullable MvccStore before, MvccStore restarted) {
+        if (before == null) {
+            return;
+        }
+        var served = before.auth();
+        var now = restarted.auth();
+        if (now.changedAt() < served.changedAt() && (served.isEnabled() || now.isEnabled())) {
+            throw new AssertionError("S" + server + " has served by the permissions of entry " + served.changedAt()
+                    + ", but has those of entry " + now.changedAt() + " after its restart");
+        }
     }
 
     private Optional<String> difference() {

@@ -24,9 +24,8 @@ import org.yaml.snakeyaml.error.YAMLException;
  * snapshot {@code NAME.db} of each keyspace. The list is written last, so a directory without it is incomplete.
  *
  * @param keyspaces including {@value #FIRST}
- * @param revisionFloor to which a restore raises lower revisions by default, because a recovery wrote this backup; 0 for none
  */
-public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
+public record BackupCatalog(List<Entry> keyspaces) {
     /** The name of the list in the directory. */
     public static final String FILE = "catalog.yaml";
 
@@ -34,7 +33,6 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
     public static final String FIRST = "default";
 
     private static final int FORMAT = 1;
-    private static final long MAX_FLOOR = 1L << 53;
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
     /** What the backup has of a keyspace. */
@@ -90,9 +88,12 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
         keyspaces = List.copyOf(keyspaces);
     }
 
-    /** Without a revision floor. */
-    public BackupCatalog(List<Entry> keyspaces) {
-        this(keyspaces, 0);
+    /** The names of the keyspaces that are in this state. */
+    public static List<String> names(List<Entry> keyspaces, State state) {
+        return keyspaces.stream()
+                .filter(each -> each.state() == state)
+                .map(Entry::name)
+                .toList();
     }
 
     /** Completes a backup; durable on return. */
@@ -104,9 +105,6 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
                     + each.quotaBytes()
                     + ", rate: " + each.rate() + ", state: "
                     + each.state().name().toLowerCase(Locale.ROOT) + ", sha256: \"" + each.sha256() + "\"}\n");
-        }
-        if (revisionFloor > 0) {
-            text.append("revision-floor: ").append(revisionFloor).append('\n');
         }
         text.append("count: ").append(keyspaces.size()).append('\n');
         Files.writeString(backup.resolve(FILE), text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
@@ -137,13 +135,7 @@ public record BackupCatalog(List<Entry> keyspaces, long revisionFloor) {
             if (field(content, "count", Integer.class) != entries.size()) {
                 throw new IllegalArgumentException("count is not the number of keyspaces, which is " + entries.size());
             }
-            boolean hasFloor = content instanceof Map<?, ?> fields && fields.containsKey("revision-floor");
-            long floor =
-                    hasFloor ? field(content, "revision-floor", Number.class).longValue() : 0;
-            if (floor < 0 || floor > MAX_FLOOR) {
-                throw new IllegalArgumentException("revision-floor must be between 0 and " + MAX_FLOOR);
-            }
-            return new BackupCatalog(entries, floor);
+            return new BackupCatalog(entries);
         } catch (StackOverflowError endless) {
             throw new IllegalArgumentException("not valid YAML: a key contains itself through an alias", endless);
         } catch (YAMLException malformed) {

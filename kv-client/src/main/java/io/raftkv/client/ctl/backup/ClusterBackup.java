@@ -70,13 +70,17 @@ final class ClusterBackup {
                     "it exists, and is not a backup with all keyspaces, which has only " + BackupCatalog.FILE
                             + " and files NAME.db; choose another name");
         }
-        Path part = sibling(target, ".part");
+        var name = new BackupName(target);
+        Path part = name.part();
         delete(part);
         Files.createDirectory(part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try {
             boolean isComplete = saveIn(part);
-            Path saved = isComplete ? target : sibling(target, ".incomplete");
-            Path former = sibling(saved, ".former"); // after a crash, it may be all that is left
+            if (isComplete) {
+                name.protectEarlierBackup(errors);
+            }
+            Path saved = isComplete ? target : name.ofIncomplete();
+            Path former = new BackupName(saved).sibling(".former"); // after a crash, it may be all that is left
             if (Files.exists(saved)) {
                 delete(former);
                 Files.move(saved, former, StandardCopyOption.ATOMIC_MOVE);
@@ -244,10 +248,6 @@ final class ClusterBackup {
 
     private static boolean isOfBackup(Path file) {
         return file.toString().endsWith(".db") || file.endsWith(BackupCatalog.FILE);
-    }
-
-    private static Path sibling(Path target, String suffix) {
-        return target.resolveSibling(target.getFileName() + suffix);
     }
 
     /** Fails if the directory has other files than those of a backup. Of a symbolic link, deletes only the link. */

@@ -38,9 +38,11 @@ record Origin(Endpoint endpoint, long clusterId, Map<Long, Long> nonces) {
 
     /** Whether the two members certainly belong to different clusters. */
     boolean differsFrom(Origin other) {
-        return clusterId != other.clusterId
-                || nonces.entrySet().stream()
-                        .anyMatch(
-                                own -> !own.getValue().equals(other.nonces.getOrDefault(own.getKey(), own.getValue())));
+        return clusterId != other.clusterId || conflict(nonces, other.nonces);
+    }
+
+    static boolean conflict(Map<Long, Long> nonces, Map<Long, Long> others) {
+        return nonces.entrySet().stream()
+                .anyMatch(own -> !own.getValue().equals(others.getOrDefault(own.getKey(), own.getValue())));
     }
 }

@@ -1,8 +1,10 @@
 package io.raftkv.client.ctl.backup;
 
+import io.raftkv.client.Backups;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.SnapshotResult;
 import io.raftkv.client.ctl.backup.BackupEndpoints.Answer;
 import io.raftkv.client.ctl.cluster.EndpointHealthCheck;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -45,14 +48,13 @@ public final class SnapshotCommands extends Subcommand {
 
     @Command(
             description =
-                    "Saves a snapshot of one keyspace from a member that is current, or else with a warning. The file has"
-                            + " etcd's format, and etcd's tools accept it, too.")
+                    "Saves a snapshot in etcd's format. On a cluster with keyspaces, add --all-keyspaces or --keyspace. If no"
+                            + " member is current, fails and keeps its result as FILE.incomplete.")
     @SuppressWarnings("try") // the lock is only held
     int save(
             @Parameters(
                             paramLabel = "FILE",
-                            description =
-                                    "The file to write. An existing one is replaced, or renamed if the new snapshot may be stale.")
+                            description = "The file to write. It replaces only an earlier backup of the same cluster.")
                     Path file,
             @Option(
                             names = "--all-keyspaces",
@@ -86,57 +88,81 @@ public final class SnapshotCommands extends Subcommand {
                 err().println(
                                 "WARNING: a member has the alarm CORRUPT, and is asked only if no other endpoint answers");
             }
-            saveOne(client, sound.isEmpty() ? asked.answering() : sound, file);
-            return 0;
+            return saveOne(client, sound.isEmpty() ? asked.answering() : sound, file, isOfFirst) ? 0 : 1;
         } catch (IOException e) {
             err().println("kvctl snapshot save: cannot write " + file + ": " + reason(e));
             return 1;
         }
     }
 
-    private void saveOne(KvClient client, List<Answer> answering, Path file) throws IOException {
+    /** Returns whether the snapshot has everything that was asked for. */
+    private boolean saveOne(KvClient client, List<Answer> answering, Path file, boolean isOfFirst) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new FileSystemException(
+                    file.toString(), null, "it is a directory; add --all-keyspaces, or choose another name");
+        }
+        // A member without a leader is asked last, because its read waits for an election.
         var current = answering.stream()
-                .filter(each -> each.status().leader() != 0)
+                .sorted(Comparator.comparing(each -> each.status().leader() == 0))
                 .map(Answer::endpoint)
                 .filter(this::isCurrent)
                 .findFirst();
         var endpoint = current.or(() -> answering.stream().map(Answer::endpoint).findFirst())
                 .orElse(client.endpoints().getLast());
-        var part = file.resolveSibling(file.getFileName() + ".part");
-        String kept = "";
+        boolean isChosen = !kvctl().keyspace().isEmpty();
+        if (!isChosen && current.isPresent() && hasFurtherKeyspaces(endpoint)) {
+            err().println("kvctl snapshot save: nothing was saved, because the cluster has further keyspaces; add"
+                    + " --all-keyspaces, or --keyspace=default to save only that one");
+            return false;
+        }
+        var source = current.isPresent() ? Backups.Source.CURRENT : Backups.Source.ANY;
+        Download download = isOfFirst && (isChosen || current.isEmpty())
+                ? output -> snapshotOfFirst(client, endpoint, source, output)
+                : output -> client.snapshot(endpoint, output);
+        var name = new BackupName(file);
         try {
-            var saved = write(part, err(), output -> client.snapshot(endpoint, output));
-            if (current.isEmpty() && Files.isRegularFile(file) && mayDiffer(file, part)) {
-                kept = ". The earlier snapshot, which may have more, is kept as " + moveAside(file);
+            var saved = write(name.part(), err(), download);
+            if (current.isEmpty()) {
+                Path kept = publish(name.part(), name.ofIncomplete());
+                err().println("kvctl snapshot save: the snapshot may be stale, and is kept as " + kept
+                        + ": no leader has confirmed that " + endpoint
+                        + " has all acknowledged writes; see kvctl diagnose"
+                        + (!isChosen && hasFurtherKeyspaces(endpoint)
+                                ? ". It lacks the further keyspaces; add --all-keyspaces"
+                                : ""));
+                return false;
             }
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            kvctl().out().println("Snapshot saved at " + file);
+            name.protectEarlierBackup(err());
+            kvctl().out().println("Snapshot saved at " + publish(name.part(), file));
             if (!saved.version().isEmpty()) {
                 kvctl().out().println("Server version " + saved.version());
             }
+            return true;
         } finally {
-            Files.deleteIfExists(part);
+            Files.deleteIfExists(name.part());
         }
-        if (current.isEmpty()) {
-            err().println("WARNING: the snapshot may be stale: no leader has confirmed that " + endpoint
-                    + " has all acknowledged writes; see kvctl diagnose" + kept);
-        }
-        warnOfOtherKeyspaces(endpoint);
     }
 
-    /** The earlier snapshot may be that of another user, which this one can rename, but not read. */
-    private static boolean mayDiffer(Path earlier, Path later) throws IOException {
-        return !Files.isReadable(earlier) || Files.mismatch(earlier, later) >= 0;
-    }
-
-    /** Gives a file the first free name NAME.before-stale-N, and returns that. */
-    private static Path moveAside(Path file) throws IOException {
-        for (int number = 1; ; number++) {
-            Path aside = file.resolveSibling(file.getFileName() + ".before-stale-" + number);
-            if (!Files.exists(aside)) {
-                return Files.move(file, aside);
+    /** etcd's call refuses a snapshot that is stale or lacks keyspaces, because its callers could not notice either. */
+    private static SnapshotResult snapshotOfFirst(
+            KvClient client, Endpoint endpoint, Backups.Source source, OutputStream output) throws IOException {
+        try {
+            return client.backups().snapshot(endpoint, "", source, output);
+        } catch (KvException failed) {
+            if (!failed.code().equals("UNIMPLEMENTED")) {
+                throw failed;
             }
+            return client.snapshot(endpoint, output); // an etcd, or an earlier release
         }
+    }
+
+    /** Renames a file; durable on return. */
+    private static Path publish(Path part, Path file) throws IOException {
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        try (var parent = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+            parent.force(true);
+        }
+        return file;
     }
 
     private boolean isCurrent(Endpoint endpoint) {
@@ -145,15 +171,12 @@ public final class SnapshotCommands extends Subcommand {
         }
     }
 
-    private void warnOfOtherKeyspaces(Endpoint endpoint) {
+    /** Servers of earlier releases would send a snapshot that lacks them. */
+    private boolean hasFurtherKeyspaces(Endpoint endpoint) {
         try (var direct = kvctl().connect(List.of(endpoint))) {
-            int others = direct.keyspaces().localOverview("").list().keyspaces().size();
-            if (others > 0) {
-                err().println("WARNING: this snapshot has only the keyspace default, and none of the " + others
-                        + " others; --all-keyspaces saves the whole cluster");
-            }
-        } catch (KvException notOfDefault) {
-            // Another keyspace was chosen on purpose, or the server is an etcd or of an earlier release.
+            return !direct.keyspaces().localOverview("").list().keyspaces().isEmpty();
+        } catch (RequestRefusedException notOfDefault) {
+            return false; // the endpoint is that of another keyspace or of an etcd, or will refuse the snapshot, too
         }
     }
 

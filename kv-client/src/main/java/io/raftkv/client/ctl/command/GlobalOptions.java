@@ -195,13 +195,11 @@ public final class GlobalOptions {
      */
     public String toSameStore() {
         var login = credentials();
-        // An empty flag must be repeated if it has overridden the variable.
-        boolean needsKeyspace = !keyspace.isEmpty() || System.getenv("RAFTKV_KEYSPACE") != null;
         return "kvctl"
                 + ShellWords.option(
                         "--endpoints",
                         endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(",")))
-                + (needsKeyspace ? ShellWords.option("--keyspace", keyspace) : "")
+                + (keyspace.isEmpty() ? "" : ShellWords.option("--keyspace", keyspace))
                 + tls.text()
                 + (login == null ? "" : ShellWords.option("--user", login.user()));
     }
@@ -280,7 +278,7 @@ public final class GlobalOptions {
             Duration requestTimeout) {
         var config = KvClientConfig.of(others).requestTimeout(requestTimeout);
         try {
-            config = config.withKeyspace(name);
+            config = name.isEmpty() ? config : config.withKeyspace(name);
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
         }

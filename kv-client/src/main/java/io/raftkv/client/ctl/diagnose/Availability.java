@@ -23,6 +23,9 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String LET_CATCH_UP =
             "it lacks entries of the leader, so look for a full or slow disk, or a slow network";
 
+    private static final String FREE_CONNECTIONS = ClientLoad.FEWER_CONNECTIONS
+            + ". Its log then says 'too many connections'; if not, a proxy at this address cannot reach the server";
+
     private static final String REFUSED_STREAMS = "raft_transport_refused_streams_total";
 
     /** Why a member refuses another server, by the label of the metric. */
@@ -69,9 +72,12 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                 report(
                         Problem.MEMBER_DOWN,
                         "endpoint " + silence.endpoint() + " does not answer: " + silence.reason(),
-                        "start its server, or remove it from the endpoints of all clients");
+                        silence.reason().equals(ClusterFacts.Silence.FULL)
+                                ? FREE_CONNECTIONS
+                                : "start its server, or remove it from the endpoints of all clients");
             }
         }
+        facts.servers().forEach(this::checkMetrics);
         facts.servers().forEach(this::checkRefusals);
         facts.servers().forEach(this::checkProgress);
         facts.members().forEach(this::checkLostEntries);
@@ -112,6 +118,12 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     "the server at " + silence.endpoint() + " runs, but is " + silence.reason(),
                     "if the cluster is new or restored, start all its members. Otherwise first check that their volumes are"
                             + " mounted, because servers without data can form a new, empty cluster"));
+        } else if (running.isEmpty() && reasons.contains(ClusterFacts.Silence.FULL)) {
+            facts.silent()
+                    .forEach(silence -> report(
+                            Problem.NO_ANSWER,
+                            "endpoint " + silence.endpoint() + " does not answer: " + silence.reason(),
+                            silence.reason().equals(ClusterFacts.Silence.FULL) ? FREE_CONNECTIONS : READ_LOG));
         } else if (running.isEmpty()) {
             report(
                     Problem.NO_ANSWER,
@@ -210,6 +222,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.MEMBER_BEHIND,
                     name + " runs, but is too far behind to check a login: " + reason,
                     LET_CATCH_UP);
+        } else if (reason.equals(ClusterFacts.Silence.FULL)) {
+            report(Problem.OVERLOAD, name + " refuses clients: " + reason, FREE_CONNECTIONS);
         } else if (isHeard) {
             report(
                     Problem.MEMBER_DOWN,
@@ -305,6 +319,17 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                                         ? ". If that is a member from before a restore or recovery, stop it, and move its data away"
                                         : ""));
             }
+        }
+    }
+
+    private void checkMetrics(ServerFacts server) {
+        if (server.metrics().series().isEmpty()) {
+            report(
+                    Problem.SERVER_ERROR,
+                    "the metrics of " + facts.name(server)
+                            + " cannot be read, so its disk, its peers and its limits were not checked",
+                    "let this client reach /metrics at " + server.endpoint()
+                            + ", without a proxy that forwards only gRPC");
         }
     }
 

@@ -10,10 +10,27 @@ import java.util.function.Consumer;
  * @param maxClientRate see {@link Diagnosis#findings}
  */
 record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> findings) {
+    /** The remedy for a member that is near its limit on connections, or has reached it. */
+    static final String FEWER_CONNECTIONS =
+            "look for a program that does not close its clients ('ss -tnp' on its machine lists the"
+                    + " connections), or raise --max-client-connections and the limit on open files";
+
+    private static final String FEWER_WATCHES =
+            "look for a client that does not cancel its watches, or raise --max-watches and the memory";
+
+    /** The remedies by the label of the metric. */
+    private static final Map<String, String> LIMITS = Map.of(
+            "connections", FEWER_CONNECTIONS,
+            "streams",
+                    "look for a client that does not close its streams, and for locks with many waiters, or raise --max-open-streams",
+            "watches", FEWER_WATCHES);
+
+    private static final String USAGE = "raftkv_limit_usage_ratio";
+    private static final double HIGH_USAGE = 0.8;
     private static final int NOTABLE_RATE = 10;
     private static final int NOTABLE_COUNT = 1_000;
 
-    /** Two thirds of what a member accepts by default. */
+    /** For servers that do not report their limit: two thirds of what a member accepts by default. */
     private static final int MANY_WATCHES = 20_000;
 
     /** The cluster accepts 250 000. */
@@ -23,14 +40,15 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
         checkBusiestClient();
         for (var server : facts.servers()) {
             checkRefusals(server);
+            checkLimits(server);
             var metrics = server.metrics();
             double watches = metrics.value("raftkv_watches");
             count(
                     Double.isNaN(watches) ? metrics.value("etcd_debugging_mvcc_watcher_total") : watches,
-                    MANY_WATCHES,
+                    metrics.all(USAGE).isEmpty() ? MANY_WATCHES : Integer.MAX_VALUE,
                     facts.name(server) + " has",
                     "watches",
-                    "look for a client that does not cancel its watches, or raise --max-watches and the memory");
+                    FEWER_WATCHES);
         }
         count(
                 facts.servers().stream()
@@ -42,6 +60,18 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
                 "the cluster has",
                 "leases",
                 "look for a client that grants a lease for each key; keys can share one");
+    }
+
+    private void checkLimits(ServerFacts server) {
+        for (var usage : server.metrics().all(USAGE)) {
+            if (usage.value() > HIGH_USAGE) {
+                findings.accept(new Finding(
+                        Problem.NEAR_LIMIT,
+                        facts.name(server) + " has " + Math.round(100 * usage.value()) + " % of the "
+                                + usage.label("limit") + " that it accepts",
+                        LIMITS.getOrDefault(usage.label("limit"), "see kv-server/docs/limits.md")));
+            }
+        }
     }
 
     private void checkBusiestClient() {

@@ -38,6 +38,9 @@ record ClusterFacts(
     record Silence(Endpoint endpoint, String reason, Metrics metrics) {
         /** The beginning of the reason if the server runs, but has no data and waits to become a member. */
         static final String WAITING = "not a member yet: ";
+
+        /** The reason if the port closes each connection before it has read anything. */
+        static final String FULL = "it closes new connections at once, as a server does that has too many connections";
     }
 
     /** When a certificate is valid. */

@@ -60,9 +60,9 @@ public enum Problem {
     VERSIONS_DIFFER(Severity.WARNING, "kv-server/docs/upgrade.md#3-continue-with-the-next-machine"),
     /** A flag that should be equal on all members is not. */
     FLAGS_DIFFER(Severity.WARNING, "kv-server/docs/troubleshooting.md#clocks-or-flags-differ"),
-    /** There are so many watches or leases that a limit is near. */
+    /** There are so many connections, streams, watches or leases that a limit is near. */
     NEAR_LIMIT(Severity.WARNING, "kv-server/docs/limits.md#requests-and-connections"),
-    /** A server reports an error that has no kind of its own. */
+    /** A server reports an error that has no kind of its own, such as one instead of its metrics. */
     SERVER_ERROR(Severity.WARNING, "kv-server/docs/troubleshooting.md#a-server-that-does-not-answer"),
     /** Which data directory to recover from. */
     RECOVERY(Severity.NOTE, "kv-server/docs/recovery.md#quorum-lost"),

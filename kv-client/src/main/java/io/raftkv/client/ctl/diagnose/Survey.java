@@ -9,6 +9,7 @@ import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.ServerPort;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -240,13 +241,15 @@ public final class Survey {
                 failure = e.getMessage();
             }
             try {
-                metrics = Metrics.parse(port.page("/metrics"));
+                metrics = Metrics.parse(port.page("/metrics", client));
             } catch (IOException e) {
                 metrics = Metrics.NONE;
                 if (status != null) {
                     notChecked.add("the metrics of " + endpoint + ": " + e.getMessage());
                 } else if (e.getMessage() != null && e.getMessage().contains(ClusterFacts.Silence.WAITING)) {
                     failure = e.getMessage().substring(e.getMessage().indexOf(ClusterFacts.Silence.WAITING));
+                } else if (!(e instanceof SocketTimeoutException) && port.closesAtOnce()) {
+                    failure = ClusterFacts.Silence.FULL;
                 }
             }
         }

@@ -11,6 +11,7 @@ import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.Sizes;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -34,8 +35,8 @@ public final class KeyspaceCommand extends Subcommand {
             "The maximum size of its store, such as 2GiB, or \"default\" for that of the first keyspace.";
     static final String RATE = "The requests per second that each replica admits, or 0 for no limit.";
     private static final String COPY_AUTH =
-            "Start it with a copy of the users and roles of the first keyspace. Without this,"
-                    + " it is open to everyone.";
+            "Start it with a copy of the users and roles of the first keyspace even if that has no"
+                    + " authentication yet. With authentication, it always gets the copy.";
     static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
 
     /** The option of all commands that change something. */
@@ -137,35 +138,34 @@ public final class KeyspaceCommand extends Subcommand {
 
     @Command(description = "Lists the keyspaces, except the first one.")
     int list() {
-        try (var client = kvctl().connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl(), WriteOut.SIMPLE).list(overview(client, ""));
-        }
-        return 0;
+        return show("", new KeyspaceOutput(kvctl(), WriteOut.SIMPLE)::list);
     }
 
     @Command(description = "Shows the replicas and leaders of keyspaces, the machines, and what is under way.")
     int status(
             @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Default: all")
                     String name) {
-        try (var client = kvctl().connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl(), WriteOut.TABLE).status(overview(client, name));
-        }
-        return 0;
+        return show(name, new KeyspaceOutput(kvctl(), WriteOut.TABLE)::status);
     }
 
-    private KeyspaceOverview overview(KvClient client, String name) {
-        try {
-            return client.keyspaces().overviewWithAlarms(name);
-        } catch (UnavailableException noMajority) {
-            KeyspaceOverview local;
+    /** Without a majority, prints what one machine knows, and returns status 1. */
+    private int show(String name, Consumer<KeyspaceOverview> output) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             try {
-                local = client.keyspaces().localOverview(name);
-            } catch (KvException neither) {
-                throw noMajority;
+                output.accept(client.keyspaces().overviewWithAlarms(name));
+                return 0;
+            } catch (UnavailableException noMajority) {
+                KeyspaceOverview local;
+                try {
+                    local = client.keyspaces().localOverview(name);
+                } catch (KvException neither) {
+                    throw noMajority;
+                }
+                err().println("WARNING: no majority of the members answers. This is the local state of one"
+                        + " machine, and may be out of date; see kvctl diagnose");
+                output.accept(local);
+                return 1;
             }
-            err().println("WARNING: no majority of the members answers. This is the local state of one"
-                    + " machine, and may be out of date; see kvctl diagnose");
-            return local;
         }
     }
 

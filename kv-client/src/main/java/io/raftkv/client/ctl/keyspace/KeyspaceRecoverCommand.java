@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "recover",
         description = "Replaces a keyspace that has lost its majority for good by one with all that the best surviving"
-                + " replica has in its log. Writes that only the lost replicas had are gone then.")
+                + " replica has in its log. Writes that only the lost replicas had are gone then. If machines that"
+                + " do not answer may have such writes, drain them first.")
 final class KeyspaceRecoverCommand extends Subcommand implements Callable<Integer> {
     /** A replica that runs, with the term of its last entry. */
     private record Survivor(String machine, Endpoint endpoint, Backups.Log log) {}
@@ -42,8 +43,9 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
 
     @Option(
             names = "--give-up-damaged",
-            description = "Go on even if a machine has a replica that cannot run. Its data is deleted, so"
-                    + " first compare it with 'kvutl recover --dry-run'.")
+            description =
+                    "Go on even if a machine has a replica that cannot run or has the alarm CORRUPT. Its data is deleted, so"
+                            + " first compare it with 'kvutl recover --dry-run'.")
     private boolean givesUpDamaged;
 
     @Mixin
@@ -56,12 +58,7 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
                     + ", which may have later writes; if they are lost for good, add --confirm " + name);
         }
         var target = new Backups.Target(
-                name,
-                Backups.Existing.REPLACE_IF_WITHOUT_MAJORITY,
-                null,
-                null,
-                null,
-                flags.addedRevisions(Backups.ABOVE_ALL_REVISIONS));
+                name, Backups.Existing.REPLACE_IF_WITHOUT_MAJORITY, null, null, null, flags.addedRevisions());
         try (var client = kvctl().connectToFirstKeyspace()) {
             var status = client.keyspaces().status(name);
             client.backups().dryRun(target);
@@ -145,7 +142,16 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
         var sound = survivors.stream()
                 .filter(each -> !corrupt.contains(each) && each.log().lastIndex() > 0)
                 .toList();
+        long soundEnd =
+                sound.stream().mapToLong(each -> each.log().lastIndex()).max().orElse(0);
         for (Survivor each : corrupt) {
+            if (each.log().lastIndex() > soundEnd && !givesUpDamaged) {
+                throw new LostException("the replica on " + ControlCharacters.escape(each.machine())
+                        + " has the latest writes, but also the alarm CORRUPT; restore a backup, or add --give-up-damaged to "
+                        + (sound.isEmpty()
+                                ? "use it although its data is probably wrong"
+                                : "take the best other replica"));
+            }
             err().println("WARNING: the replica on " + ControlCharacters.escape(each.machine())
                     + " has the alarm CORRUPT, so "
                     + (sound.isEmpty()

@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code kvctl keyspace restore}. */
 @Command(
         name = "restore",
-        description =
-                "Adds a keyspace with the keys, revisions, leases and users of a snapshot, which may be that of an etcd.")
+        description = "Adds a keyspace with the keys, leases and users of a snapshot, which may be that of an etcd.")
 final class KeyspaceRestoreCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name that it gets.")
@@ -71,7 +70,7 @@ final class KeyspaceRestoreCommand extends Subcommand implements Callable<Intege
             flags.restore(
                     kvctl(),
                     client,
-                    new Backups.Target(name, existing, replicas, quota, rate, flags.addedRevisions(0)),
+                    new Backups.Target(name, existing, replicas, quota, rate, flags.addedRevisions()),
                     file,
                     err());
             return 0;

@@ -25,13 +25,11 @@ final class RestoreFlags {
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Raise the revision by this number, and compact up to there, so that programs which watch keys read them again.")
+                    "0 keeps the revision and the history. Otherwise the revision is raised above all that clients may have seen,"
+                            + " and compacted; N counts only if it is larger than that revision.")
     private @Nullable Long addedRevisions;
 
-    @Option(
-            names = "--raise-revision",
-            description =
-                    "The same, but above all revisions that clients may have seen. For recover, that is the default.")
+    @Option(names = "--raise-revision", description = "The default.")
     private boolean raisesRevision;
 
     @Spec(Spec.Target.MIXEE)
@@ -44,11 +42,11 @@ final class RestoreFlags {
     private boolean isDryRun;
 
     /** See {@link Backups.Target#addedRevisions}. */
-    long addedRevisions(long byDefault) {
+    long addedRevisions() {
         if (raisesRevision && addedRevisions != null) {
             throw new ParameterException(spec.commandLine(), "give either --raise-revision or --bump-revision");
         }
-        return raisesRevision ? Backups.ABOVE_ALL_REVISIONS : Objects.requireNonNullElse(addedRevisions, byDefault);
+        return Objects.requireNonNullElse(addedRevisions, Backups.ABOVE_ALL_REVISIONS);
     }
 
     boolean isDryRun() {

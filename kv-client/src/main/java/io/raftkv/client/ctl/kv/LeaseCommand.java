@@ -44,7 +44,9 @@ public final class LeaseCommand extends Subcommand {
         return print((client, format) -> format.leases(client.leases().list()));
     }
 
-    @Command(name = "keep-alive", description = "Renews a lease until this command ends.")
+    @Command(
+            name = "keep-alive",
+            description = "Renews a lease until this command ends. Fails if the lease ends first.")
     int keepAlive(
             @Parameters(paramLabel = "ID", converter = LeaseId.class, description = ID) long id,
             @Option(names = "--once", description = "Renew the lease only once.") boolean once)
@@ -58,6 +60,7 @@ public final class LeaseCommand extends Subcommand {
                     // These formats print only renewals.
                     err().println("kvctl lease keep-alive: lease " + TableCells.lease(id) + " expired or revoked");
                 }
+                return 1;
             }
         }
         return 0;

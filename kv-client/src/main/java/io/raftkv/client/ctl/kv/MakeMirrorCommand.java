@@ -11,6 +11,7 @@ import io.raftkv.client.TlsConfig;
 import io.raftkv.client.ctl.command.AtExit;
 import io.raftkv.client.ctl.command.LostException;
 import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +91,11 @@ public final class MakeMirrorCommand extends Subcommand implements Callable<Inte
     private long revision;
 
     @Option(
+            names = "--merge",
+            description = "Start although the destination has keys that the source lacks. They are kept.")
+    private boolean merges;
+
+    @Option(
             names = "--max-txn-ops",
             paramLabel = "N",
             defaultValue = "128",
@@ -148,10 +154,11 @@ public final class MakeMirrorCommand extends Subcommand implements Callable<Inte
             mirror.followFrom(revision);
             return;
         }
-        long present = mirror.keysInTarget();
-        if (present > 0) {
-            warn("the destination has " + present + " keys already, and keeps those that the source lacks; to resume an"
-                    + " earlier mirror, use --rev");
+        var surplus = merges ? Optional.<ByteString>empty() : mirror.surplusKey();
+        if (surplus.isPresent()) {
+            throw new LostException("the destination has keys that the source lacks, such as "
+                    + ControlCharacters.escape(surplus.get())
+                    + "; resume an earlier mirror with --rev, delete these keys, or keep them with --merge");
         }
         var copied = mirror.copyAll();
         err().println("copied " + mirror.total() + " keys at revision " + copied.revision()

@@ -13,12 +13,16 @@ import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.Watcher;
+import io.raftkv.client.ctl.command.LostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 
 /**
  * Copies the keys with a prefix from one cluster to another. Each revision becomes one transaction, unless it is too
@@ -100,10 +104,29 @@ final class Mirror {
         return nextRevision;
     }
 
-    /** The number of keys that the target has where the copies go. */
-    long keysInTarget() {
-        return atDestination(() -> target.get(Get.of(KeyRange.prefix(newPrefix)).content(Get.Content.COUNT)))
-                .count();
+    /** The first key that the target has where the copies go, and that is not a copy of a key in the source. */
+    Optional<ByteString> surplusKey() {
+        var copies = atDestination(() -> keys(target, newPrefix));
+        var originals = keys(source, prefix);
+        while (atDestination(copies::hasNext)) {
+            ByteString copy = copies.next();
+            int order = -1;
+            while (order < 0 && originals.hasNext()) {
+                order = Undo.KEY_ORDER.compare(renamed(originals.next()), copy);
+            }
+            if (order != 0) {
+                return Optional.of(copy);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Iterator<ByteString> keys(KvClient client, ByteString prefix) {
+        var pages = client.getInPages(Get.of(KeyRange.prefix(prefix)).content(Get.Content.KEYS));
+        return StreamSupport.stream(pages.spliterator(), false)
+                .flatMap(page -> page.pairs().stream())
+                .map(KeyValue::key)
+                .iterator();
     }
 
     /** Returns the revision of the source, or fails if it does not answer. A watch would only wait. Any thread may call this. */
@@ -150,9 +173,9 @@ final class Mirror {
     void followFrom(long revision) throws InterruptedException {
         long reached = probeSource();
         if (revision > reached + 1) {
-            warnings.accept("the source is only at revision " + reached + ", and its changes before " + revision
-                    + " will not be copied;"
-                    + " if it was replaced or restored, delete the copies and run make-mirror without --rev");
+            throw new LostException("the source is only at revision " + reached + ", so its changes before " + revision
+                    + " would not be copied; if it was replaced or restored, delete the copies and run make-mirror"
+                    + " without --rev");
         }
         warnings.accept("following changes from revision " + revision);
         nextRevision = revision;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "undo",
         description = "Writes back the keys that were deleted or changed after a revision. Keeps keys that were created"
                 + " since, and never replaces a write that is made while it runs. Does not write back keys whose lease"
-                + " has ended.")
+                + " has ended. Exits with 1 if it leaves out a key.")
 public final class UndoCommand extends Subcommand implements Callable<Integer> {
     /** So many revisions may be a large part of what an automatic compaction keeps. */
     private static final int MANY_REVISIONS = 100;
@@ -141,7 +141,7 @@ public final class UndoCommand extends Subcommand implements Callable<Integer> {
             return 1;
         }
         summarize(last);
-        return count(Outcome.TOO_LARGE) == 0 ? 0 : 1;
+        return isDryRun || counts.keySet().stream().noneMatch(UndoCommand::isLeftOut) ? 0 : 1;
     }
 
     /** Only a watch reports the revision of the compaction. */
@@ -157,16 +157,19 @@ public final class UndoCommand extends Subcommand implements Callable<Integer> {
 
     private void note(ByteString key, Outcome outcome) {
         counts.merge(outcome, 1L, Long::sum);
-        boolean needsAttention = switch (outcome) {
-            case CHANGED_LATER, LEASE_ENDED, TOO_LARGE -> true;
-            case RESTORED, ALREADY_RESTORED, CREATED -> false;
-        };
-        if (isDryRun || needsAttention) {
+        if (isDryRun || isLeftOut(outcome)) {
             kvctl().println(
                             kvctl().style() == WriteOut.JSON
                                     ? EtcdJson.of(json -> json.bytes("key", key).string("outcome", name(outcome)))
                                     : name(outcome) + " " + kvctl().printable(key));
         }
+    }
+
+    private static boolean isLeftOut(Outcome outcome) {
+        return switch (outcome) {
+            case CHANGED_LATER, LEASE_ENDED, TOO_LARGE -> true;
+            case RESTORED, ALREADY_RESTORED, CREATED -> false;
+        };
     }
 
     private void summarize(long last) {

@@ -52,6 +52,9 @@ public final class WatchKeysCommand extends Subcommand implements Callable<Integ
                     "Read lines such as 'watch KEY --prefix' from standard input; 'progress' prints how far they are.")
     private boolean interactive;
 
+    /** Whether an interactive watch has ended. Guarded by this. */
+    private boolean hasEnded;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (interactive == arguments.hasKey()) {
@@ -104,6 +107,7 @@ public final class WatchKeysCommand extends Subcommand implements Callable<Integ
     private int readLines(KvClient client) throws IOException {
         var lines = new BufferedReader(new InputStreamReader(kvctl().in(), StandardCharsets.UTF_8));
         var watchers = new ArrayList<Watcher>();
+        boolean isRefused = false;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.strip().equals("progress")) {
                 watchers.forEach(this::printProgress);
@@ -116,10 +120,13 @@ public final class WatchKeysCommand extends Subcommand implements Callable<Integ
                 } catch (ParameterException typingError) {
                     // The other watches go on.
                     err().println("kvctl watch: " + typingError.getMessage());
+                    isRefused = true;
                 }
             }
         }
-        return 0;
+        synchronized (this) {
+            return isRefused || hasEnded ? 1 : 0;
+        }
     }
 
     private void printProgress(Watcher watcher) {
@@ -139,6 +146,7 @@ public final class WatchKeysCommand extends Subcommand implements Callable<Integ
             reason = ended.getMessage();
         }
         synchronized (this) {
+            hasEnded = true;
             kvctl().out().println("watch ended: " + reason);
             kvctl().out().flush();
         }

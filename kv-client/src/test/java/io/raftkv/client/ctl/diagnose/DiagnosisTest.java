@@ -54,6 +54,32 @@ class DiagnosisTest {
     }
 
     @Test
+    void aLeaderThatClosesConnectionsAtOnceIsNotReportedAsDown() {
+        a.isDown = true;
+        a.failure = ClusterFacts.Silence.FULL;
+
+        assertOnly(Problem.OVERLOAD, "a (a) refuses clients");
+        assertThat(findings().getFirst().remedy()).contains("--max-client-connections");
+    }
+
+    @Test
+    void manyWatchesAreJudgedByTheLimitOfTheirMember() {
+        a.metrics = "raftkv_watches 50000\nraftkv_limit_usage_ratio{limit=\"watches\"} 0.1";
+        assertOnly(Problem.LOAD, "a (a) has 50000 watches");
+
+        a.metrics = "raftkv_watches 90\nraftkv_limit_usage_ratio{limit=\"watches\"} 0.9";
+        assertOnly(Problem.NEAR_LIMIT, "a (a) has 90 % of the watches that it accepts");
+    }
+
+    @Test
+    void aMemberWhoseMetricsCannotBeReadDoesNotCountAsHealthy() {
+        b.hasMetrics = false;
+
+        assertOnly(Problem.SERVER_ERROR, "the metrics of b (b) cannot be read");
+        assertThat(Problem.SERVER_ERROR.severity()).isEqualTo(Problem.Severity.WARNING);
+    }
+
+    @Test
     void aMemberWithOlderDataThanItHasAcknowledgedIsToBeRebuilt() {
         a.metrics = "raft_peer_lost_entries{peer=\"b\"} 0\nraft_peer_lost_entries{peer=\"c\"} 5";
 
@@ -499,6 +525,7 @@ class DiagnosisTest {
         private List<String> clientUrls;
         private String name;
         private boolean isDown;
+        private boolean hasMetrics = true;
         private String failure = "refused";
         private long cluster = 1;
         private long leader = 0xa;
@@ -537,7 +564,7 @@ class DiagnosisTest {
                     status,
                     status,
                     Metrics.parse(start + earlierMetrics),
-                    Metrics.parse(start + metrics),
+                    hasMetrics ? Metrics.parse(start + metrics) : Metrics.NONE,
                     "");
         }
     }

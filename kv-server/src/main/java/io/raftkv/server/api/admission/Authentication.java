@@ -12,13 +12,12 @@ import io.grpc.Status;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.flow.ResponseMemory;
-import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.config.AuthSettings.CommonNames;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.observe.HttpPage;
 import io.raftkv.server.permissions.Access;
-import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.state.MvccStore;
 import org.jspecify.annotations.Nullable;
@@ -50,21 +49,25 @@ public final class Authentication implements ServerInterceptor {
     private final MvccStore store;
     private final Logins logins;
     private final CommonNames commonNames;
-    private final AuthCopy firstUsers;
+    private final FirstEntry firstEntry;
 
     /**
      * Recognizes the users of this member's cluster.
      *
      * @param commonNames whether a certificate identifies a user
-     * @param firstUsers the copy of users and roles; calls wait while it is missing
+     * @param firstEntry calls wait while it is missing
      */
     public Authentication(
-            ReplicatedStore replicated, MvccStore store, Logins logins, CommonNames commonNames, AuthCopy firstUsers) {
+            ReplicatedStore replicated,
+            MvccStore store,
+            Logins logins,
+            CommonNames commonNames,
+            FirstEntry firstEntry) {
         this.replicated = replicated;
         this.store = store;
         this.logins = logins;
         this.commonNames = commonNames;
-        this.firstUsers = firstUsers;
+        this.firstEntry = firstEntry;
     }
 
     /** The user who has made the current call. */
@@ -83,7 +86,9 @@ public final class Authentication implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         var permissions = CallPermissions.of(call.getMethodDescriptor().getFullMethodName());
         var token = token(headers);
-        boolean isCurrent = !firstUsers.isMissing();
+        // Other calls that read keys wait by themselves until a new member has caught up.
+        boolean isCurrent =
+                !firstEntry.isMissing() && (permissions != CallPermissions.OF_EACH_WATCH || replicated.hasCaughtUp());
         if (isCurrent
                 && token == null
                 && permissions == CallPermissions.OF_REQUEST
@@ -96,7 +101,7 @@ public final class Authentication implements ServerInterceptor {
             return begin(arrived);
         }
         var held = new HeldCall<>(call, () -> begin(arrived));
-        var unused = firstUsers
+        var unused = firstEntry
                 .ensure()
                 .thenCompose(copied -> replicated.linearize())
                 .whenComplete((index, failure) -> {
@@ -128,8 +133,10 @@ public final class Authentication implements ServerInterceptor {
             @Nullable String token) {}
 
     private <Q, A> ServerCall.Listener<Q> begin(Arrived<Q, A> arrived) {
-        var state = store.auth();
-        var caller = caller(arrived, state);
+        var commonName = arrived.token() != null || arrived.headers().containsKey(GATEWAY)
+                ? ""
+                : CommonName.ofClient(arrived.call().getAttributes());
+        var caller = caller(arrived.token(), commonName, arrived.permissions());
         ObservedCalls.identify(arrived.call(), caller.user());
         ResponseMemory.current().charge().account().identify(caller.user());
         var refusal = refusal(arrived.permissions(), caller);
@@ -152,17 +159,15 @@ public final class Authentication implements ServerInterceptor {
                         Context.current().withValue(CALLER, caller), call, arrived.headers(), arrived.next());
     }
 
-    private Caller caller(Arrived<?, ?> arrived, AuthState state) {
-        if (arrived.token() == null) {
-            var name = commonNames == CommonNames.IDENTIFY_USERS
-                            && !arrived.headers().containsKey(GATEWAY)
-                    ? CommonName.ofClient(arrived.call().getAttributes())
-                    : "";
+    private Caller caller(@Nullable String token, String commonName, CallPermissions permissions) {
+        var state = store.auth();
+        if (token == null) {
+            var name = commonNames == CommonNames.IDENTIFY_USERS ? commonName : "";
             // A certificate stays valid when its user is changed, even by changes that a backup finds only in the log.
-            long revision = arrived.permissions() == CallPermissions.ROOT ? Long.MAX_VALUE : state.revision();
+            long revision = permissions == CallPermissions.ROOT ? Long.MAX_VALUE : state.revision();
             return name.isEmpty() ? Caller.ANONYMOUS : Caller.of(name, revision);
         }
-        var user = logins.read(arrived.token());
+        var user = logins.read(token);
         if (user != null) {
             return user;
         }
@@ -186,11 +191,22 @@ public final class Authentication implements ServerInterceptor {
         }
     }
 
+    /** Whether the client of an HTTP page may do everything, as far as this member knows. Without authentication, every client may. */
+    public boolean isRoot(HttpPage.Credentials client) {
+        if (!replicated.hasCaughtUp()) {
+            return false;
+        }
+        var caller =
+                caller(withoutScheme(client.authorization()), CommonName.of(client.session()), CallPermissions.ROOT);
+        return refusal(CallPermissions.ROOT, caller) == null;
+    }
+
     private static @Nullable String token(Metadata headers) {
         var token = headers.get(TOKEN);
-        if (token == null) {
-            token = headers.get(AUTHORIZATION);
-        }
+        return withoutScheme(token == null ? headers.get(AUTHORIZATION) : token);
+    }
+
+    private static @Nullable String withoutScheme(@Nullable String token) {
         return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
     }
 

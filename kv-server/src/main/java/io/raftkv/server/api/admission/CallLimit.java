@@ -107,6 +107,11 @@ public final class CallLimit {
         kindOf(method).open.decrementAndGet();
     }
 
+    /** The part of the limit on streams that is used. */
+    double streamUsage() {
+        return (double) streams.open.get() / streams.max;
+    }
+
     /** Logs what an operator can do if a call has failed because of a limit. */
     void explain(Status status) {
         warn(ADVICE.get(String.valueOf(status.getDescription())));

@@ -9,7 +9,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.server.budget.LimitUsage;
 import io.raftkv.server.config.ClientLimits;
 import io.raftkv.server.mvcc.KvError;
 import java.util.Comparator;
@@ -62,6 +64,11 @@ public final class OpenCalls implements ServerInterceptor {
     /** See {@link CallLimit#largeRequests}. */
     public ServerStreamTracer.Factory largeRequests() {
         return limit.largeRequests();
+    }
+
+    /** Registers the gauge for the limit on streams. */
+    public void register(MeterRegistry registry) {
+        LimitUsage.register(registry, "streams", limit::streamUsage);
     }
 
     /** Ends all streams, and rejects new ones. */

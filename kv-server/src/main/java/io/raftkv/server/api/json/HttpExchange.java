@@ -172,8 +172,8 @@ final class HttpExchange implements ServerStreams.Request {
         charge.release(grantedBytes - (long) RequestGate.WEIGHT * body.readableBytes());
         finishRequest();
         if (methods == null) {
-            var unused =
-                    HttpConnection.answer(api.pages(), request).thenAcceptAsync(this::send, connection.eventLoop());
+            var unused = HttpConnection.answer(api.pages(), request, connection)
+                    .thenAcceptAsync(this::send, connection.eventLoop());
             return;
         }
         try {

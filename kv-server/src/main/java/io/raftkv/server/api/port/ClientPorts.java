@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -20,6 +21,7 @@ import io.raftkv.server.api.flow.RequestFrames;
 import io.raftkv.server.api.json.HttpApi;
 import io.raftkv.server.api.json.JsonMethods;
 import io.raftkv.server.api.route.Routes;
+import io.raftkv.server.budget.LimitUsage;
 import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
@@ -172,6 +174,11 @@ public final class ClientPorts implements AutoCloseable {
     /** The number of open connections to the client URLs. */
     public int connections() {
         return limit.open();
+    }
+
+    /** Registers the gauge for the limit on those connections. */
+    public void register(MeterRegistry registry) {
+        LimitUsage.register(registry, "connections", limit::usage);
     }
 
     /** The ports of the metrics URLs, in order. */

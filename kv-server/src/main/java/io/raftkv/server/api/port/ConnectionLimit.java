@@ -58,6 +58,11 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         return open.get();
     }
 
+    /** The part of the limit that is used. */
+    double usage() {
+        return (double) open.get() / max;
+    }
+
     /** Whether a new connection may stay open. If so, it counts until it is closed. */
     boolean accepts(Channel connection) {
         if (connection.attr(COUNTED).getAndSet(true) != null) {

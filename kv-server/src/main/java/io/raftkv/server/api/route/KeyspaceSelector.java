@@ -62,8 +62,8 @@ record KeyspaceSelector(@Nullable String ofPort, String domain, Predicate<String
     static void requireName(String name) throws StatusException {
         if (!Keyspace.isName(name)) {
             throw Status.INVALID_ARGUMENT
-                    .withDescription("the request selects a keyspace with an invalid name; a name has up to 63"
-                            + " lower-case letters, digits and hyphens")
+                    .withDescription("the request selects a keyspace with an " + (name.isEmpty() ? "empty" : "invalid")
+                            + " name; a name has up to 63" + " lower-case letters, digits and hyphens")
                     .asException();
         }
     }

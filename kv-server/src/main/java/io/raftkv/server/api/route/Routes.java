@@ -154,11 +154,14 @@ public final class Routes {
             return observer.interceptCall(
                     call, headers, (observed, same) -> Responses.refuse(observed, refused.getStatus()));
         }
-        if (keyspace == null) {
+        var firstLook = table.firstLook();
+        if (keyspace == null || !firstLook.isDone()) {
+            boolean isUnknown = keyspace == null;
             return unknown.interceptCall(call, headers, (waiting, same) -> {
                 var held = new HeldCall<>(
-                        waiting, () -> route(selector, waiting, headers, ofFirst, /* isCaughtUp= */ true));
-                var unused = table.catchUp().whenComplete((done, failure) -> {
+                        waiting,
+                        () -> route(selector, waiting, headers, ofFirst, /* isCaughtUp= */ isUnknown || isCaughtUp));
+                var unused = (isUnknown ? table.catchUp() : firstLook).whenComplete((done, failure) -> {
                     if (failure == null) {
                         held.begin();
                     } else {

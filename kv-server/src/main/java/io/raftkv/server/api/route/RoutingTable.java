@@ -34,6 +34,8 @@ public final class RoutingTable {
     private volatile Index index = new Index(Catalog.EMPTY, Map.of());
     private volatile Set<String> machineHosts = Set.of();
 
+    private volatile CompletableFuture<?> firstLook = CompletableFuture.completedFuture(null);
+
     private CompletableFuture<?> look = CompletableFuture.completedFuture(null);
 
     /** The look that begins when the current one has ended; null if nobody waits for one. */
@@ -51,6 +53,21 @@ public final class RoutingTable {
         this.store = first.store();
         this.requests = first.requests();
         this.ownHosts = hostsOf(ownUrls.stream());
+    }
+
+    /**
+     * Catches up once after a start, and makes the calls for other keyspaces wait for that. Otherwise machines that return after
+     * a keyspace was recovered or replaced would acknowledge writes to the old one. The result never fails, because the other
+     * keyspaces must serve even if the first has no majority.
+     */
+    public CompletableFuture<?> beginFirstLook() {
+        var tried = node.read().handle((index, noLeader) -> null);
+        firstLook = tried;
+        return tried;
+    }
+
+    CompletableFuture<?> firstLook() {
+        return firstLook;
     }
 
     long clusterIdOf(Keyspace keyspace) {

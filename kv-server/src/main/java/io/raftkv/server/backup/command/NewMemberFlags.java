@@ -2,7 +2,6 @@ package io.raftkv.server.backup.command;
 
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
-import io.raftkv.server.backup.restore.RevisionFloor;
 import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
@@ -11,11 +10,9 @@ import io.raftkv.server.config.Url;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.mvcc.Revision;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -67,31 +64,19 @@ final class NewMemberFlags {
             names = "--bump-revision",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Raise the revision by this number, so that clients which have seen later"
-                    + " revisions than the snapshot has do not mistake new data for old. Needs"
-                    + " --mark-compacted.")
-    private long addedRevisions;
+            description = "0 keeps the revision and the history, for a migration whose clients have seen nothing later."
+                    + " Otherwise the revision is raised above all that clients may have seen, and compacted; N counts"
+                    + " only if it is larger than that revision.")
+    private long bump;
 
-    @Option(
-            names = "--mark-compacted",
-            description = "Compact up to the raised revision, which makes all watchers read the data"
-                    + " again. Needs --bump-revision.")
+    @Option(names = "--mark-compacted", description = "Accepted as in etcd. A raised revision is always compacted.")
     private boolean markCompacted;
 
-    @Option(
-            names = "--raise-revision",
-            description =
-                    "Raise the revision above all that clients may have seen, also after"
-                            + " earlier restores, and compact up to it. After a recovery, that is the default unless you give --bump-revision.")
+    @Option(names = "--raise-revision", description = "The default.")
     private boolean raisesRevision;
 
-    @Option(
-            names = "--restore-time",
-            paramLabel = "TIME",
-            description =
-                    "For --raise-revision with several members: one time for all, after the old cluster has stopped,"
-                            + " as 'date -u +%%FT%%TZ' prints it.")
-    private @Nullable Instant time;
+    @Option(names = "--restore-time", paramLabel = "TIME", description = "Ignored: the members agree on the revision.")
+    private @Nullable Instant unusedTime;
 
     @Option(
             names = "--without-auth",
@@ -105,22 +90,19 @@ final class NewMemberFlags {
      *
      * @param command is blamed for invalid flags, and receives the progress
      */
-    Restore restoreOf(Path source, Restore.DigestPolicy digestPolicy, CommandLine command) throws BackupException {
+    Restore restoreOf(Path source, Restore.DigestPolicy digestPolicy, CommandLine command) {
         server.config().ifPresent(config -> takeDefaults(config, command.getParseResult()));
-        if (addedRevisions > Revision.MAX_MAIN) {
-            throw new ParameterException(command, "--bump-revision must be at most " + Revision.MAX_MAIN);
-        }
-        if (addedRevisions < 0 || addedRevisions > 0 != markCompacted) {
-            throw new ParameterException(
-                    command, "--bump-revision, with a positive number, and --mark-compacted need each other");
+        if (bump < 0 || bump > Revision.MAX_MAIN) {
+            throw new ParameterException(command, "--bump-revision must be between 0 and " + Revision.MAX_MAIN);
         }
         var members = InitialMember.parseList(initialCluster == null ? name + "=" + peerUrl : initialCluster);
-        var own = new InitialMember(name, Url.parse("--initial-advertise-peer-urls", peerUrl));
-        if (!members.contains(own)) {
-            throw new StartRefusedException("--initial-cluster does not contain " + own
-                    + ", which are --name and --initial-advertise-peer-urls of this member");
-        }
-        var store = store(source, members.size() == 1, command);
+        var given = new InitialMember(name, Url.parse("--initial-advertise-peer-urls", peerUrl));
+        var own = members.stream()
+                .filter(member -> member.name().equals(name) && member.peerUrl().isAliasOf(given.peerUrl()))
+                .findFirst()
+                .orElseThrow(() -> new StartRefusedException("--initial-cluster does not contain " + given
+                        + ", which are --name and --initial-advertise-peer-urls of this member"));
+        var store = store(members.size() == 1, command);
         return new Restore(source, digestPolicy, store, own, members, token, directory(), command.getErr()::println);
     }
 
@@ -138,53 +120,30 @@ final class NewMemberFlags {
                 "--initial-cluster-token", config.cluster().token());
     }
 
-    private StoreRestore store(Path source, boolean isOnlyMember, CommandLine command) throws BackupException {
-        boolean hasBump = command.getParseResult().hasMatchedOption("--bump-revision");
-        var now = Instant.now();
-        if (raisesRevision && hasBump) {
-            throw new ParameterException(command, "give either --raise-revision or --bump-revision");
-        }
-        if (raisesRevision && !isOnlyMember && time == null) {
+    private StoreRestore store(boolean isOnlyMember, CommandLine command) {
+        boolean keepsRevision = command.getParseResult().hasMatchedOption("--bump-revision") && bump == 0;
+        if (keepsRevision && (raisesRevision || markCompacted)) {
             throw new ParameterException(
-                    command,
-                    "with --raise-revision, the revision would differ between the members; give all"
-                            + " the same time, such as --restore-time=" + now.truncatedTo(ChronoUnit.SECONDS));
+                    command, "--bump-revision=0 keeps the revision; omit it, or --raise-revision and --mark-compacted");
         }
-        if (time != null
-                && (!raisesRevision
-                        || time.isAfter(now.plusSeconds(60))
-                        || time.isBefore(now.minus(Duration.ofDays(1))))) {
-            throw new ParameterException(
-                    command,
-                    "--restore-time needs --raise-revision, and must be within a day before now, which is "
-                            + now.truncatedTo(ChronoUnit.SECONDS));
-        }
-        var auth = withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT;
-        boolean recovers = command.getCommand() instanceof RecoverCommand;
-        long savedFloor = !recovers && Files.isDirectory(source)
-                ? Restore.catalogOf(source).revisionFloor()
-                : 0;
-        if (hasBump || !(raisesRevision || recovers || savedFloor > 0)) {
-            return new StoreRestore(auth, addedRevisions);
-        }
-        if (time != null || isOnlyMember) {
-            return StoreRestore.raising(
-                    auth, RevisionFloor.onScaleOf(savedFloor, RevisionFloor.at(time == null ? now : time)));
-        }
-        // Several members must arrive at the same revision, so none may read its clock.
-        command.getErr()
-                .println(
-                        "raising the revision; if this is not the first recovery or restore of this data, repeat it with --raise-revision");
-        return StoreRestore.raising(auth, savedFloor);
+        var raise = isOnlyMember ? StoreRestore.Raise.NOW : StoreRestore.Raise.AT_FIRST_START;
+        return new StoreRestore(
+                withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT,
+                keepsRevision ? StoreRestore.Raise.NEVER : raise,
+                bump);
     }
 
     Path directory() {
         return dataDir == null ? Path.of(name + ".data") : dataDir;
     }
 
-    void report(Restore.Result restored, PrintStream out) {
+    /** Prints the result. */
+    void report(Restore restore, Restore.Result restored, PrintStream out) {
         var first = restored.first();
         out.printf("restored revision %d and %d leases to %s%n", first.revision(), first.leases(), directory());
+        if (restore.store().raise() == StoreRestore.Raise.AT_FIRST_START) {
+            out.println("the members will raise the revision before they serve clients");
+        }
         first.left().forEach(left -> out.println("not restored: " + left));
         restored.notes().forEach(out::println);
         out.printf(
@@ -192,6 +151,15 @@ final class NewMemberFlags {
                 name, directory(), walDir == null ? "" : " --wal-dir=" + walDir);
         if (server.config().isPresent() && initialCluster == null) {
             out.println("it is the only member; the other servers join it with empty data directories");
+        }
+    }
+
+    /** Throws if the new member lacks a keyspace. */
+    void requireAllKeyspaces(List<String> missing) throws BackupException {
+        if (!missing.isEmpty()) {
+            throw new BackupException(directory() + " can be started, but lacks the keyspaces "
+                    + String.join(", ", missing)
+                    + "; add them from another backup with 'kvctl keyspace restore'");
         }
     }
 }

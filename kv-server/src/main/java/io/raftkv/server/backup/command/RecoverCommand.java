@@ -83,11 +83,12 @@ final class RecoverCommand implements Callable<Integer> {
         }
         PeerClient peers = tls.client(member.server());
         Set<Long> givenUp = InitialCluster.parseAbandoned(abandoned);
+        var failed = new ArrayList<String>();
         var recovery = new OfflineRecovery(
-                directories,
-                out::println,
-                spec.commandLine().getErr()::println,
-                source -> checkRunningMembers(source, peers, givenUp));
+                directories, out::println, spec.commandLine().getErr()::println, (source, keyspaces) -> {
+                    failed.addAll(keyspaces);
+                    checkRunningMembers(source, peers, givenUp);
+                });
         if (isDryRun) {
             recovery.dryRun();
             out.println("This was a dry run; nothing was written");
@@ -96,7 +97,14 @@ final class RecoverCommand implements Callable<Integer> {
             out.println("Backup saved in " + backup);
         } else {
             var target = member.restoreOf(member.directory(), Restore.DigestPolicy.REQUIRED, spec.commandLine());
-            member.report(recovery.restoreAs(target), out);
+            var restored = recovery.restoreAs(target);
+            member.report(target, restored, out);
+            member.requireAllKeyspaces(restored.missing());
+        }
+        if (!failed.isEmpty()) {
+            throw new BackupException(
+                    "these directories have no sound data of the keyspaces " + String.join(", ", failed)
+                            + "; name further directories, or restore these keyspaces from a backup");
         }
         return 0;
     }

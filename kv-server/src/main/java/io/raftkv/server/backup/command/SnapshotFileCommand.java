@@ -8,6 +8,7 @@ import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.BackupFile;
 import io.raftkv.server.backup.restore.Restore;
 import io.raftkv.server.config.StartRefusedException;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,14 +68,11 @@ final class SnapshotFileCommand implements Runnable {
                     state);
             isCurrent &= keyspace.state() == BackupCatalog.State.CURRENT;
             if (keyspace.state() != BackupCatalog.State.MISSING) {
-                try (var snapshot = BackupFile.open(
-                        keyspace.fileIn(file), spec.commandLine().getErr()::println)) {
-                    if (!snapshot.hasDigest()) {
-                        throw new BackupException(keyspace.fileIn(file)
-                                + " has no SHA-256 digest at its end: it is incomplete; copy the backup again");
-                    }
-                    Restore.requireListed(file, keyspace, snapshot.digest(true));
-                }
+                Restore.requireListed(
+                        file,
+                        keyspace,
+                        BackupFile.verify(
+                                keyspace.fileIn(file), spec.commandLine().getErr()::println));
                 print(SnapshotStatus.of(
                         keyspace.fileIn(file), spec.commandLine().getErr()::println));
             }
@@ -113,14 +111,15 @@ final class SnapshotFileCommand implements Runnable {
 
     @Command(
             description =
-                    "Deletes all but the newest snapshots in a directory. Their names end with .db, or .backup for those with all keyspaces.")
+                    "Deletes all but the newest backups of each cluster in a directory. Their names end with .db, or .backup for those"
+                            + " with all keyspaces. Checks those that it keeps, and fails if one is damaged.")
     int prune(
             @Parameters(paramLabel = "DIR", description = "The directory.") Path directory,
             @Option(
                             names = "--keep",
                             required = true,
                             paramLabel = "N",
-                            description = "How many snapshots to keep, besides those that are dated in the future.")
+                            description = "How many sound backups of each cluster to keep.")
                     int keep,
             @Option(
                             names = "--prefix",
@@ -132,15 +131,21 @@ final class SnapshotFileCommand implements Runnable {
         if (keep < 1) {
             throw new StartRefusedException("--keep " + keep + ": must be at least 1");
         }
-        out.println("Old snapshots deleted: "
-                + new OldSnapshots(directory, prefix).prune(keep).size());
+        var errors = spec.commandLine().getErr();
+        var result = new OldSnapshots(directory, prefix, errors::println).prune(keep);
+        out.println("Old snapshots deleted: " + result.deleted());
+        if (result.damaged() > 0) {
+            throw new BackupException(directory + " has " + result.damaged()
+                    + " damaged or incomplete backups; find the cause, and move them away");
+        }
         return 0;
     }
 
     @Command(
-            description = "Writes the data directory of one member of a new cluster. Repeat this for each member, with"
-                    + " the same snapshot and the same values except for --name, --initial-advertise-peer-urls and"
-                    + " --data-dir. Then start the servers.")
+            description =
+                    "Writes the data directory of one member of a new cluster. With --initial-cluster, repeat this for each member, with"
+                            + " the same snapshot and the same values except for --name, --initial-advertise-peer-urls and"
+                            + " --data-dir. Then start the servers.")
     int restore(
             @Parameters(
                             paramLabel = "FILE",
@@ -153,6 +158,10 @@ final class SnapshotFileCommand implements Runnable {
                             description = "Accept a file without a matching SHA-256 digest, such as a copy of"
                                     + " member/snap/db of an etcd.")
                     boolean skipHashCheck,
+            @Option(
+                            names = "--allow-missing-keyspaces",
+                            description = "Exit with status 0 even if the backup lacks keyspaces.")
+                    boolean allowsMissingKeyspaces,
             @Option(names = "--initial-memory-map-size", hidden = true) @Nullable String memoryMapSize)
             throws BackupException {
         var restore = member.restoreOf(
@@ -164,7 +173,26 @@ final class SnapshotFileCommand implements Runnable {
                     .getErr()
                     .println("--initial-memory-map-size is ignored: this server does not map its data into memory");
         }
-        member.report(restore.run(), out);
+        var restored = restore.run();
+        member.report(restore, restored, out);
+        if (!allowsMissingKeyspaces) {
+            member.requireAllKeyspaces(restored.missing());
+            member.requireAllKeyspaces(keyspacesBeside(file));
+        }
         return 0;
+    }
+
+    /** The further keyspaces of the backup directory whose first snapshot this is. None for any other file. */
+    private static List<String> keyspacesBeside(Path file) {
+        try {
+            return file.endsWith(BackupCatalog.FIRST + ".db")
+                    ? BackupCatalog.readFrom(file.toAbsolutePath().resolveSibling("")).keyspaces().stream()
+                            .map(BackupCatalog.Entry::name)
+                            .filter(name -> !name.equals(BackupCatalog.FIRST))
+                            .toList()
+                    : List.of();
+        } catch (IOException noCatalog) {
+            return List.of();
+        }
     }
 }

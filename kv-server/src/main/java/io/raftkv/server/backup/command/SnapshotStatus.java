@@ -1,6 +1,7 @@
 package io.raftkv.server.backup.command;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.client.ctl.backup.SnapshotLabel;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.backup.Buckets;
@@ -47,6 +48,10 @@ public record SnapshotStatus(int hash, long revision, int keys, long bytes, Stri
                 var events =
                         new ExternalSort(new MemoryStore(), Runtime.getRuntime().maxMemory() / 3)) {
             try {
+                if (!file.hasDigest() && SnapshotLabel.of(path).isPresent()) {
+                    throw new BackupException(
+                            path + " has no SHA-256 digest at its end: it is incomplete; copy it again");
+                }
                 file.digest(true);
                 return read(file, new LiveKeys(events));
             } catch (StorageException e) {

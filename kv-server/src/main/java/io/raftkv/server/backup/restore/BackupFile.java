@@ -68,6 +68,21 @@ public final class BackupFile implements AutoCloseable {
         }
     }
 
+    /**
+     * Checks that a snapshot is as it was saved.
+     *
+     * @return its digest, in hexadecimal
+     */
+    public static String verify(Path path, Consumer<String> progress) throws BackupException {
+        try (var file = open(path, progress)) {
+            if (!file.hasDigest()) {
+                throw new BackupException(
+                        path + " has no SHA-256 digest at its end: it is incomplete, or not a snapshot");
+            }
+            return file.digest(true);
+        }
+    }
+
     /** A failure to read this file, or damage that was found in it. */
     public BackupException unusable(IOException e) {
         return e instanceof DamagedFileException || e instanceof InvalidProtocolBufferException

@@ -66,8 +66,10 @@ public record Restore(
      *
      * @param first the result for the first keyspace
      * @param notes sentences about the other keyspaces
+     * @param missing the keyspaces that were not restored, for lack of data
      */
-    public record Result(ClusterIdentity identity, StoreRestore.Result first, List<String> notes) {}
+    public record Result(
+            ClusterIdentity identity, StoreRestore.Result first, List<String> notes, List<String> missing) {}
 
     /**
      * Writes the directory. If that fails, it is deleted again.
@@ -143,8 +145,7 @@ public record Restore(
 
     private Result write(Path first, List<BackupCatalog.Entry> listed, String data)
             throws BackupException, IOException {
-        var identity = ClusterIdentity.restored(
-                own, members, token, data + "+" + (store.addedRevisions() + store.revisionFloor()));
+        var identity = ClusterIdentity.restored(own, members, token, data + store.variant());
         var catalog = place(listed, identity);
         Bootstrap.restore(dataDir, identity);
         StoreRestore.Result result;
@@ -156,7 +157,8 @@ public record Restore(
                 NioDisk.open(dataDir.resolve("raft")),
                 new Identity(identity.clusterId(), identity.memberId()),
                 StoreRestore.logStart(identity.firstConfiguration()));
-        return new Result(identity, result, notes(listed, catalog));
+        return new Result(
+                identity, result, notes(listed, catalog), BackupCatalog.names(listed, BackupCatalog.State.MISSING));
     }
 
     /** Deals the replicas out to the members in turn. The controller later adds missing ones, and separates failure domains. */
@@ -187,7 +189,7 @@ public record Restore(
         if (!catalog.isUsed()) {
             return;
         }
-        var withUsers = new StoreRestore(StoreRestore.AuthPolicy.KEPT, store.addedRevisions(), store.revisionFloor());
+        var withUsers = new StoreRestore(StoreRestore.AuthPolicy.KEPT, store.raise(), store.bump());
         var host = new StoppedHost(
                 NioDisk.open(dataDir.resolve("keyspaces/raft")), identity.clusterId(), identity.memberId());
         host.settleJournal();
@@ -226,17 +228,10 @@ public record Restore(
             notes.add("restored further keyspaces: "
                     + catalog.keyspaces().stream().map(Keyspace::name).collect(Collectors.joining(", ")));
         }
-        for (var state : List.of(BackupCatalog.State.MISSING, BackupCatalog.State.STALE)) {
-            String names = listed.stream()
-                    .filter(each -> each.state() == state)
-                    .map(BackupCatalog.Entry::name)
-                    .collect(Collectors.joining(", "));
-            if (!names.isEmpty()) {
-                notes.add((state == BackupCatalog.State.MISSING
-                                ? "not restored, for lack of data: "
-                                : "WARNING: saved without a majority, so the latest writes may be missing in: ")
-                        + names);
-            }
+        var stale = BackupCatalog.names(listed, BackupCatalog.State.STALE);
+        if (!stale.isEmpty()) {
+            notes.add("WARNING: saved without a majority, so the latest writes may be missing in: "
+                    + String.join(", ", stale));
         }
         return notes;
     }

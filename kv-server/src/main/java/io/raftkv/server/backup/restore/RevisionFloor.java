@@ -15,6 +15,9 @@ public final class RevisionFloor {
     /** Earlier releases raised revisions to the microseconds since 1970, which are more than this. */
     private static final long MIN_MICROSECONDS = 1_000_000_000_000_000L;
 
+    /** Added if the clock is behind the revision. */
+    private static final long FALLBACK_BUMP = 1_000_000_000;
+
     private RevisionFloor() {}
 
     /** The floor at a time; at least 1. */
@@ -22,10 +25,17 @@ public final class RevisionFloor {
         return Math.max(1, ChronoUnit.MICROS.between(EPOCH, time) / MICROS_PER_REVISION);
     }
 
-    /** The floor of the same time for data that has this revision. One that counts microseconds keeps doing so, or it could fall. */
-    public static long onScaleOf(long revision, long floor) {
-        return revision >= MIN_MICROSECONDS && floor > 0 && floor < MIN_MICROSECONDS
-                ? ChronoUnit.MICROS.between(Instant.EPOCH, EPOCH) + floor * MICROS_PER_REVISION
-                : floor;
+    /**
+     * The revision to which a restore at this time raises a store.
+     *
+     * @param bump what the user has asked to add. It counts only if it exceeds the floor, or the clock is behind: otherwise the
+     *     result would be above the floor for hours, and a second restore in that time would take the revision back
+     */
+    public static long above(long revision, long bump, Instant time) {
+        long floor = at(time);
+        if (revision >= MIN_MICROSECONDS) { // must go on counting microseconds, or it could fall
+            floor = ChronoUnit.MICROS.between(Instant.EPOCH, time);
+        }
+        return revision < floor && bump <= floor ? floor : revision + Math.max(bump, FALLBACK_BUMP);
     }
 }

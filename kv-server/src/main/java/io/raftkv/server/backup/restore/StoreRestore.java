@@ -14,6 +14,7 @@ import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
 import io.raftkv.server.mvcc.Revision;
+import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.state.ApplyBatch;
 import io.raftkv.server.state.RestoredStore;
 import io.raftkv.server.state.StoreLimits;
@@ -28,19 +29,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 /**
  * Writes the data of a snapshot to an empty store. The snapshot stands for the first log entry, so a member that is added
  * later receives it from another member.
  *
  * @param authPolicy whether to restore the users and roles
- * @param addedRevisions how far the revision is raised; if it is, all earlier revisions are compacted
- * @param revisionFloor if the snapshot's revision is lower, it is raised to this one instead; 0 for none
+ * @param raise when the revision is raised to the {@link RevisionFloor}; all earlier revisions are compacted then
+ * @param bump see {@link RevisionFloor#above}
  */
-public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revisionFloor) {
-    /** Added if the clock is behind the revision. */
-    private static final long FALLBACK_BUMP = 1_000_000_000;
-
+public record StoreRestore(AuthPolicy authPolicy, Raise raise, long bump) {
     private static final long TERM = 1;
     private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
 
@@ -55,6 +54,16 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
         DROPPED
     }
 
+    /** When the revision is raised. */
+    public enum Raise {
+        /** The store keeps the revision and the history of the snapshot. */
+        NEVER,
+        /** While the store is filled. Other replicas must then be copies of it. */
+        NOW,
+        /** Through the log of the new cluster, before it serves. Members that are restored separately read different times. */
+        AT_FIRST_START
+    }
+
     /**
      * What was restored.
      *
@@ -64,19 +73,9 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
      */
     public record Result(long revision, long leases, List<String> left) {}
 
-    /** Without a revision floor. */
-    public StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
-        this(authPolicy, addedRevisions, 0);
-    }
-
-    /** Raises the revision to the {@link RevisionFloor} of this time. */
-    public static StoreRestore aboveAllRevisions(AuthPolicy authPolicy, Instant now) {
-        return raising(authPolicy, RevisionFloor.at(now));
-    }
-
-    /** Raises the revision to a floor, or by a billion if it has reached that. */
-    public static StoreRestore raising(AuthPolicy authPolicy, long revisionFloor) {
-        return new StoreRestore(authPolicy, FALLBACK_BUMP, revisionFloor);
+    /** Distinguishes restores that make different stores from the same snapshot. */
+    String variant() {
+        return "+" + (raise == Raise.NEVER ? "0" : "raise" + bump) + (authPolicy == AuthPolicy.KEPT ? "" : "+open");
     }
 
     /** Where the log of a restored store begins. */
@@ -88,9 +87,11 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
      * Checks the digest of a snapshot that a client has sent, and restores it.
      *
      * @param maxValueBytes the size of the largest entry that is accepted
+     * @param users chooses the users and roles of the new store, given those of the snapshot
      * @throws BackupException if the file cannot be used
      */
-    public Result fill(OrderedStore empty, Path snapshot, int maxValueBytes) throws BackupException {
+    public Result fill(OrderedStore empty, Path snapshot, int maxValueBytes, UnaryOperator<AuthState> users)
+            throws BackupException {
         try (var file = BackupFile.open(snapshot)) {
             if (!file.hasDigest()) {
                 throw new BackupException(
@@ -98,7 +99,7 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
             }
             file.digest(true);
             try {
-                return fill(empty, file.database(maxValueBytes), Catalog.EMPTY, /* separatesValues= */ false);
+                return fill(empty, file.database(maxValueBytes), Catalog.EMPTY, /* separatesValues= */ false, users);
             } catch (IOException e) {
                 throw file.unusable(e);
             }
@@ -112,27 +113,38 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
      */
     public Result fill(OrderedStore empty, BoltReader database, Catalog catalog, boolean separatesValues)
             throws IOException {
+        return fill(empty, database, catalog, separatesValues, UnaryOperator.identity());
+    }
+
+    private Result fill(
+            OrderedStore empty,
+            BoltReader database,
+            Catalog catalog,
+            boolean separatesValues,
+            UnaryOperator<AuthState> users)
+            throws IOException {
         var left = listOmitted(database, authPolicy);
         var meta = read(database, Buckets.META);
         long finished = revision(meta, Buckets.FINISHED_COMPACTION);
         long compacted = Math.max(finished, revision(meta, Buckets.SCHEDULED_COMPACTION));
         try (var store = new RestoredStore(empty, finished)) {
             if (authPolicy == AuthPolicy.KEPT) {
-                store.add(AuthBuckets.read(
+                store.add(users.apply(AuthBuckets.read(
                         read(database, Buckets.AUTH),
                         read(database, Buckets.AUTH_USERS),
                         read(database, Buckets.AUTH_ROLES),
-                        ClusterIdentity.RESTORED_INDEX));
+                        ClusterIdentity.RESTORED_INDEX)));
             }
             if (separatesValues) {
                 store.separateValues(StoreLimits.DEFAULTS.maxInlineBytes());
             }
             store.add(catalog);
             long leases = fill(store, database);
-            long floor = RevisionFloor.onScaleOf(store.revision(), revisionFloor);
-            if (addedRevisions > 0 || store.revision() < floor) {
-                compacted = store.revision() < floor ? floor : store.revision() + addedRevisions;
+            if (raise == Raise.NOW) {
+                compacted = RevisionFloor.above(store.revision(), bump, Instant.now());
                 store.raise(compacted);
+            } else if (raise == Raise.AT_FIRST_START) {
+                store.raiseLater(bump);
             }
             store.finish(compacted, ClusterIdentity.RESTORED_INDEX);
             return new Result(store.revision(), leases, left);

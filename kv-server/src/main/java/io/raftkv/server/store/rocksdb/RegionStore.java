@@ -102,6 +102,11 @@ abstract class RegionStore implements OrderedStore {
     }
 
     @Override
+    public boolean isDamaged() {
+        return live.peek().database().isDamaged();
+    }
+
+    @Override
     public boolean hasSpaceFor(long bytes) {
         return live.call(
                 region -> SpaceLimit.freeBytes(region.database().directory()) - bytes >= SpaceLimit.SCARCE_BYTES);

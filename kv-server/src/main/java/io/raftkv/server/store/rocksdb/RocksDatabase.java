@@ -57,6 +57,7 @@ final class RocksDatabase {
     private Measured measured = new Measured(0, KeyMemory.NONE);
 
     private Runnable afterwards = () -> {};
+    private volatile boolean isDamaged;
     private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
 
     /** Whether merges may have to wait for disk space, according to the last check. */
@@ -402,9 +403,15 @@ final class RocksDatabase {
         }
         var failure = failed(directory, what, e);
         if (failure instanceof DamagedStoreException damage) {
+            isDamaged = true;
             onDamage.accept(damage);
         }
         return failure;
+    }
+
+    /** Whether any call has found damage. */
+    boolean isDamaged() {
+        return isDamaged;
     }
 
     /** Sets the listener for damage that any call finds. It runs on the thread of that call. */

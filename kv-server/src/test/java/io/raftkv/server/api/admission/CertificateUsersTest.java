@@ -20,7 +20,6 @@ import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.raft.tls.CertificateNames;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.auth.PasswordWorker;
 import io.raftkv.server.auth.Passwords;
@@ -125,7 +124,7 @@ class CertificateUsersTest {
                 Tokens.of(TokenSettings.Simple.DEFAULT),
                 new Random(1));
         var authentication =
-                new Authentication(member.replicated(), member.store(), logins, commonNames, AuthCopy.NONE);
+                new Authentication(member.replicated(), member.store(), logins, commonNames, FirstEntry.NONE);
         var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addTransportFilter(new ServerTransportFilter() {
                     @Override

@@ -134,7 +134,7 @@ class ChangedRightsIT {
         var openedBefore = open(0, change);
         awaitArrival(0);
 
-        for (String keyspace : KEYSPACES) {
+        for (String keyspace : KEYSPACES.reversed()) { // default refuses authentication while the other is open
             asRoot(keyspace, root -> {
                 switch (change) {
                     case AUTHENTICATION_ENABLED -> root.auth().enable();

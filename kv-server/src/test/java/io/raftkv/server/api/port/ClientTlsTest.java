@@ -196,7 +196,7 @@ class ClientTlsTest {
                     .requestTimeout(Duration.ofMinutes(5));
             try (var client = new KvClient(config)) {
                 assertThatThrownBy(() -> client.status(endpoint))
-                        .hasMessageEndingWith("if this port requires TLS, use https://" + endpoint);
+                        .hasMessageContaining("if this port requires TLS, use https://" + endpoint + ";");
             }
         }
     }

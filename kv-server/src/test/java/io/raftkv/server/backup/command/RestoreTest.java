@@ -93,7 +93,8 @@ class RestoreTest {
         var store = TestSnapshots.store(200);
         var file = TestSnapshots.save(store, directory.resolve("file"));
 
-        assertThat(kvutl("snapshot", "restore", file, "--data-dir", restored())).isZero();
+        assertThat(kvutl("snapshot", "restore", file, "--data-dir", restored(), "--bump-revision=0"))
+                .isZero();
 
         try (var rocks = RocksStore.open(restored().resolve("store"))) {
             var opened = new MvccStore(rocks);
@@ -112,8 +113,7 @@ class RestoreTest {
         long seen = 1_000_000_000_000L;
         var clusters = new HashSet<Long>();
         for (var target : List.of(directory.resolve("first"), directory.resolve("second"))) {
-            assertThat(kvutl("snapshot", "restore", file, "--data-dir", target, "--raise-revision"))
-                    .isZero();
+            assertThat(kvutl("snapshot", "restore", file, "--data-dir", target)).isZero();
             clusters.add(StoredIdentity.of(target).clusterId());
             try (var rocks = RocksStore.open(target.resolve("store"))) {
                 long revision = new MvccStore(rocks).state().revision();
@@ -122,73 +122,63 @@ class RestoreTest {
             }
         }
         assertThat(clusters).hasSize(2);
-
-        assertThat(kvutl(
-                        "snapshot",
-                        "restore",
-                        file,
-                        "--data-dir",
-                        restored(),
-                        "--raise-revision",
-                        "--initial-cluster=default=http://localhost:2380,b=http://localhost:2381"))
-                .isEqualTo(USAGE);
-        assertThat(error()).contains("would differ between the members");
     }
 
     @Test
-    void membersThatAreRestoredWithOneTimeBelongToOneCluster() throws IOException, KvException {
+    void membersBelongToOneClusterExactlyIfTheirStoresAreEqual() throws IOException, KvException {
         var file = TestSnapshots.save(TestSnapshots.store(100), directory.resolve("file"));
-        var time = Instant.now();
-        for (String name : List.of("a", "b")) {
+
+        long plain = restoreMember(file, "a");
+
+        assertThat(restoreMember(file, "b")).isEqualTo(plain);
+        assertThat(restoreMember(file, "b", "--raise-revision", "--restore-time=" + Instant.now()))
+                .isEqualTo(plain);
+        for (String flag : List.of("--bump-revision=0", "--bump-revision=1", "--without-auth")) {
+            assertThat(restoreMember(file, "b", flag)).as(flag).isNotEqualTo(plain);
+        }
+    }
+
+    /** Returns the cluster id. */
+    private long restoreMember(Path file, String name, String... flags) throws IOException {
+        Path target = Files.createTempDirectory(directory, name);
+        var words = new ArrayList<Object>(List.of("snapshot", "restore", file, "--data-dir", target, "--name", name));
+        words.add("--initial-advertise-peer-urls=http://" + name + ":1");
+        words.add("--initial-cluster=a=http://a:1,b=http://b:1");
+        words.addAll(List.of(flags));
+        assertThat(kvutl(words.toArray())).isZero();
+        return StoredIdentity.of(target).clusterId();
+    }
+
+    @Test
+    void noBumpLetsALaterRestoreTakeTheRevisionBack() throws IOException, KvException {
+        var file = TestSnapshots.save(TestSnapshots.store(100), directory.resolve("file"));
+        var revisions = new ArrayList<Long>();
+
+        for (long bump : List.of(1_000_000_000L, 1L, 1_000_000_000L, 5L)) {
+            Path target = Files.createTempDirectory(directory, "data");
             assertThat(kvutl(
                             "snapshot",
                             "restore",
                             file,
                             "--data-dir",
-                            directory.resolve(name),
-                            "--name",
-                            name,
-                            "--initial-advertise-peer-urls=http://" + name + ":1",
-                            "--initial-cluster=a=http://a:1,b=http://b:1",
-                            "--raise-revision",
-                            "--restore-time=" + time))
+                            target,
+                            "--bump-revision",
+                            bump,
+                            "--mark-compacted"))
                     .isZero();
+            try (var rocks = RocksStore.open(target.resolve("store"))) {
+                var store = new MvccStore(rocks);
+                assertThat(store.state().compactedRevision())
+                        .isEqualTo(store.state().revision());
+                revisions.add(store.state().revision());
+                TestSnapshots.save(store, revisions.size() == 2 ? file : directory.resolve("unused"));
+            }
         }
-        assertThat(StoredIdentity.of(directory.resolve("a")).clusterId())
-                .isEqualTo(StoredIdentity.of(directory.resolve("b")).clusterId());
 
-        assertThat(kvutl(
-                        "snapshot",
-                        "restore",
-                        file,
-                        "--data-dir",
-                        restored(),
-                        "--raise-revision",
-                        "--restore-time=2020-01-01T00:00:00Z"))
+        assertThat(revisions).isSorted().doesNotHaveDuplicates();
+        assertThat(kvutl("snapshot", "restore", file, "--bump-revision=" + Long.MAX_VALUE))
                 .isEqualTo(USAGE);
-        assertThat(error()).contains("within a day");
-    }
-
-    @Test
-    void raisingTheRevisionCompactsEverythingBefore() throws IOException, KvException {
-        var store = TestSnapshots.store(100);
-        var file = TestSnapshots.save(store, directory.resolve("file"));
-        var raise = new Object[] {"--bump-revision=1000000", "--mark-compacted"};
-
-        assertThat(kvutl("snapshot", "restore", file, "--data-dir", restored(), raise[0]))
-                .isEqualTo(USAGE);
-        assertThat(error()).contains("--mark-compacted need each other");
-        assertThat(kvutl("snapshot", "restore", file, "--bump-revision=" + Long.MAX_VALUE, raise[1]))
-                .isEqualTo(USAGE);
-        assertThat(error()).contains("--bump-revision must be at most");
-        assertThat(kvutl("snapshot", "restore", file, "--data-dir", restored(), raise[0], raise[1]))
-                .isZero();
-
-        try (var rocks = RocksStore.open(restored().resolve("store"))) {
-            var state = new MvccStore(rocks).state();
-            assertThat(state.revision()).isEqualTo(store.state().revision() + 1_000_000);
-            assertThat(state.compactedRevision()).isEqualTo(state.revision());
-        }
+        assertThat(error()).contains("--bump-revision must be between");
     }
 
     @Test
@@ -301,7 +291,7 @@ class RestoreTest {
             }
             try (var file = FileChannel.open(with("damaged", damaged))) {
                 var store = new MemoryStore();
-                new StoreRestore(StoreRestore.AuthPolicy.KEPT, 1)
+                new StoreRestore(StoreRestore.AuthPolicy.KEPT, StoreRestore.Raise.NOW, 1)
                         .fill(store, new BoltReader(file, damaged.length, 1 << 20), Catalog.EMPTY, true);
                 assertThat(new MvccStore(store).state().revision()).isGreaterThan(1);
             } catch (DamagedFileException expected) {

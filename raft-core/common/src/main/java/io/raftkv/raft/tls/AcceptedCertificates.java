@@ -1,30 +1,28 @@
 package io.raftkv.raft.tls;
 
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
-import io.netty.util.NetUtil;
 import io.raftkv.common.Internal;
-import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts certificates with an allowed name that a trusted CA has signed and not revoked. Unlike Java's own check, it refuses
- * those of an expired CA, and a server whose host is only its common name. Java's check of revocation is not used, because it
- * also refuses certificates of CAs that have not published a list.
+ * Accepts certificates with an allowed name that a trusted CA has signed and not revoked. A server's certificate must also be valid
+ * for the host of the connection. Java's check of hosts is not used, because it refuses underscores and accepts a common name. Its
+ * check of revocation is not used, because it also refuses certificates of CAs that have not published a list.
  */
 @Internal
 public sealed class AcceptedCertificates extends X509ExtendedTrustManager {
@@ -50,7 +48,7 @@ public sealed class AcceptedCertificates extends X509ExtendedTrustManager {
     /** Netty allows such a trust manager only for its own channels, not for sockets. */
     private static final class ForChannels extends AcceptedCertificates implements ResumableX509ExtendedTrustManager {
         private ForChannels(PemFile trustedCa, Optional<PemFile> revoked, Names hostnames, Names commonNames) {
-            super(trustedCa, revoked, hostnames, commonNames);
+            super(trustedCa.certificates(), revoked, hostnames, commonNames);
         }
 
         /** Has the outer class as its type, so that verifying that class does not load this one. */
@@ -70,7 +68,23 @@ public sealed class AcceptedCertificates extends X509ExtendedTrustManager {
         }
     }
 
-    private final X509ExtendedTrustManager caCertificates;
+    /** Java has rules for public CAs that no certificate states, such as the date since which a CA is distrusted. */
+    private static final class OfJava extends AcceptedCertificates {
+        private final X509TrustManager java;
+
+        private OfJava(X509TrustManager java) {
+            super(List.of(java.getAcceptedIssuers()), Optional.empty(), Names.ANY, Names.ANY);
+            this.java = java;
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            super.checkServerTrusted(chain, authType);
+            java.checkServerTrusted(chain, authType);
+        }
+    }
+
+    private final TrustedCas trusted;
     private final List<X509CRL> revoked;
     private final String revokedSetting;
     private final Names hostnames;
@@ -82,11 +96,12 @@ public sealed class AcceptedCertificates extends X509ExtendedTrustManager {
      * @throws IllegalArgumentException if the file cannot be used, with its setting
      */
     public AcceptedCertificates(PemFile trustedCa) {
-        this(trustedCa, Optional.empty(), Names.ANY, Names.ANY);
+        this(trustedCa.certificates(), Optional.empty(), Names.ANY, Names.ANY);
     }
 
-    private AcceptedCertificates(PemFile trustedCa, Optional<PemFile> revoked, Names hostnames, Names commonNames) {
-        this.caCertificates = trusting(trustedCa.certificates());
+    private AcceptedCertificates(
+            List<X509Certificate> trusted, Optional<PemFile> revoked, Names hostnames, Names commonNames) {
+        this.trusted = new TrustedCas(trusted);
         this.revoked = revoked.map(PemFile::revocationLists).orElse(List.of());
         this.revokedSetting = revoked.map(PemFile::setting).orElse("");
         this.hostnames = hostnames;
@@ -104,60 +119,31 @@ public sealed class AcceptedCertificates extends X509ExtendedTrustManager {
         try {
             Class.forName("io.netty.handler.ssl.ResumableX509ExtendedTrustManager");
         } catch (ClassNotFoundException olderNetty) {
-            return new AcceptedCertificates(trustedCa, revoked, hostnames, commonNames);
+            return new AcceptedCertificates(trustedCa.certificates(), revoked, hostnames, commonNames);
         }
         return ForChannels.of(trustedCa, revoked, hostnames, commonNames);
     }
 
-    private static X509ExtendedTrustManager trusting(List<X509Certificate> caCertificates) {
+    /**
+     * Accepts the servers of the CAs in Java's trust store.
+     *
+     * @throws IllegalArgumentException if that store cannot be read
+     */
+    public static AcceptedCertificates ofJava() {
         try {
-            var store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (var ca : caCertificates) {
-                store.setCertificateEntry("authority-" + store.size(), ca);
-            }
             var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            return Arrays.stream(factory.getTrustManagers())
-                    .filter(X509ExtendedTrustManager.class::isInstance)
-                    .map(X509ExtendedTrustManager.class::cast)
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("Java has no trust manager for X.509"));
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("a key store in memory cannot be used", e);
+            factory.init((KeyStore) null);
+            return new OfJava((X509TrustManager) factory.getTrustManagers()[0]);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("Java's trust store cannot be read: " + e.getMessage(), e);
         }
     }
 
-    /** One of Java's checks of a chain. */
-    private interface Validation {
-        void runWith(X509ExtendedTrustManager trusted) throws CertificateException;
-    }
-
-    private void check(X509Certificate[] chain, Validation validation) throws CertificateException {
-        validation.runWith(caCertificates);
-        chain[0].checkValidity(); // Java accepts an expired certificate if it is itself one of the CAs
-        requireValidCa(validation);
+    private void check(X509Certificate[] chain, TrustedCas.Usage usage) throws CertificateException {
+        trusted.validate(List.of(chain), usage);
         requireNotRevoked(chain);
         hostnames.require(chain[0], name -> CertificateNames.match(chain[0], name));
         commonNames.require(chain[0], name -> name.equals(CertificateNames.commonName(chain[0])));
-    }
-
-    private void requireValidCa(Validation validation) throws CertificateException {
-        var all = getAcceptedIssuers();
-        var now = Instant.now();
-        var valid = Arrays.stream(all).filter(ca -> Identity.isValidAt(ca, now)).toList();
-        if (valid.size() < all.length && (valid.isEmpty() || !passes(validation, valid))) {
-            throw new CertificateException("signed by a CA whose certificate has expired or is not valid yet");
-        }
-    }
-
-    private static boolean passes(Validation validation, List<X509Certificate> trusted) {
-        try {
-            validation.runWith(trusting(trusted));
-            return true;
-        } catch (CertificateException refused) {
-            return false;
-        }
     }
 
     /** As in etcd, a single list revokes its serial numbers whichever CA has issued it. Several lists apply to their own CAs. */
@@ -172,54 +158,64 @@ public sealed class AcceptedCertificates extends X509ExtendedTrustManager {
         }
     }
 
-    /** Without DNS names, Java compares the host with the common name, so a user's certificate could pass for a server's. */
-    private static void requireDnsName(X509Certificate server, @Nullable String host) throws CertificateException {
-        if (host != null
-                && NetUtil.createByteArrayFromIpAddressString(host) == null
-                && CertificateNames.dnsNames(server).isEmpty()) {
+    private static void requireHost(X509Certificate server, @Nullable String peerHost) throws CertificateException {
+        if (peerHost == null) {
+            throw new CertificateException("the connection has no host to compare with the certificate");
+        }
+        // gRPC leaves the port in a host that is not valid in a URI, such as kv_1.
+        var host = peerHost.replaceFirst("^([^:]+):\\d+$", "$1");
+        if (CertificateNames.match(server, host)) {
+            return;
+        }
+        if (host.equalsIgnoreCase(CertificateNames.commonName(server))) {
             throw new CertificateException("the certificate of " + host + " has this name only as its common name;"
                     + " issue it again with a subject alternative name");
         }
+        var names = Stream.concat(
+                        CertificateNames.dnsNames(server).stream(), CertificateNames.addresses(server).stream())
+                .toList();
+        throw new CertificateException(
+                "the certificate is not valid for " + host + ": its subject alternative names are " + names);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain, trusted -> trusted.checkClientTrusted(chain, authType, engine));
+        checkClientTrusted(chain, authType);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain, trusted -> trusted.checkClientTrusted(chain, authType, socket));
+        checkClientTrusted(chain, authType);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, trusted -> trusted.checkClientTrusted(chain, authType));
+        check(chain, TrustedCas.Usage.CLIENT);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain, trusted -> trusted.checkServerTrusted(chain, authType, engine));
-        requireDnsName(chain[0], engine.getPeerHost());
+        checkServerTrusted(chain, authType);
+        requireHost(chain[0], engine.getPeerHost());
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain, trusted -> trusted.checkServerTrusted(chain, authType, socket));
-        requireDnsName(chain[0], ((SSLSocket) socket).getHandshakeSession().getPeerHost());
+        checkServerTrusted(chain, authType);
+        requireHost(chain[0], ((SSLSocket) socket).getHandshakeSession().getPeerHost());
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, trusted -> trusted.checkServerTrusted(chain, authType));
+        check(chain, TrustedCas.Usage.SERVER);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return caCertificates.getAcceptedIssuers();
+        return trusted.certificates().toArray(X509Certificate[]::new);
     }
 }

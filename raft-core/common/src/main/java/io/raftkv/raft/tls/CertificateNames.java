@@ -7,18 +7,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.util.NetUtil;
 import io.raftkv.common.Internal;
 import java.security.cert.CertificateEncodingException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Reads the names in a certificate. */
 @Internal
 public final class CertificateNames {
 
-    private static final int DNS_NAME = 2;
-    private static final int IP_ADDRESS = 7;
+    private static final String SUBJECT_ALTERNATIVE_NAME = "2.5.29.17";
+
+    static final int DNS_NAME = Der.implicit(2);
+    static final int IP_ADDRESS = Der.implicit(7);
 
     /** The DER encoding of 2.5.4.3, the object identifier of a common name. */
     private static final byte[] COMMON_NAME = {0x55, 4, 3};
@@ -36,43 +38,51 @@ public final class CertificateNames {
 
     /** Whether a certificate is valid for a host name or an IP address (RFC 9525). */
     public static boolean match(X509Certificate certificate, String host) {
-        var address = NetUtil.createByteArrayFromIpAddressString(host);
+        var address = NetUtil.createInetAddressFromIpAddressString(host);
         return address == null
                 ? dnsNames(certificate).stream()
                         .anyMatch(name -> matchDns(name.toLowerCase(Locale.ROOT), host.toLowerCase(Locale.ROOT)))
-                : addresses(certificate).stream()
-                        .anyMatch(name -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
+                : addresses(certificate).contains(address.getHostAddress());
     }
 
     /** The host names among a certificate's subject alternative names. */
     public static List<String> dnsNames(X509Certificate certificate) {
-        return alternativeNames(certificate, DNS_NAME);
+        return alternativeNames(certificate, DNS_NAME)
+                .map(name -> new String(name, ISO_8859_1))
+                .toList();
     }
 
     /** The IP addresses among them. */
     public static List<String> addresses(X509Certificate certificate) {
-        return alternativeNames(certificate, IP_ADDRESS);
+        return alternativeNames(certificate, IP_ADDRESS)
+                .filter(bytes -> bytes.length == 4 || bytes.length == 16)
+                .map(bytes -> NetUtil.createInetAddressFromIpAddressString(NetUtil.bytesToIpAddress(bytes))
+                        .getHostAddress())
+                .toList();
     }
 
-    private static List<String> alternativeNames(X509Certificate certificate, int kind) {
+    /** Java's own method returns no names at all if it dislikes one of them, such as a relative URI. */
+    static Stream<byte[]> alternativeNames(X509Certificate certificate, int tag) {
+        var extension = certificate.getExtensionValue(SUBJECT_ALTERNATIVE_NAME);
+        if (extension == null) {
+            return Stream.empty();
+        }
         try {
-            var names = certificate.getSubjectAlternativeNames();
-            return names == null
-                    ? List.of()
-                    : names.stream()
-                            .filter(name -> (int) name.get(0) == kind)
-                            .map(name -> String.valueOf(name.get(1)))
-                            .toList();
-        } catch (CertificateParsingException malformed) {
-            return List.of();
+            return Der.decodeExtension(extension).stream()
+                    .filter(name -> name.tag() == tag)
+                    .map(Der::content);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
+            return Stream.empty();
         }
     }
 
-    /** A wildcard stands for exactly one label, the first. */
+    /** A wildcard stands for exactly one label, the first. A host may end with a dot. */
     private static boolean matchDns(String name, String host) {
-        int dot = host.indexOf('.');
+        var relative = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        int dot = relative.indexOf('.');
         return name.equals(host)
-                || (dot > 0 && name.startsWith("*.") && name.substring(1).equals(host.substring(dot)));
+                || name.equals(relative)
+                || (dot > 0 && name.startsWith("*.") && name.substring(1).equals(relative.substring(dot)));
     }
 
     /**

@@ -58,6 +58,11 @@ public record Der(int tag, byte[] content) {
         return encoded.toByteArray();
     }
 
+    /** The elements of an extension that is a sequence, from the value that a Java certificate returns. */
+    static List<Der> decodeExtension(byte[] value) {
+        return decode(decode(decode(value).get(0).content()).get(0).content());
+    }
+
     /**
      * Decodes the elements that follow each other in {@code bytes}.
      *

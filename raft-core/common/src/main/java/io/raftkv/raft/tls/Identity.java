@@ -14,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,16 +50,17 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
         return new Identity(chainOf(own, certificates), key);
     }
 
-    /** The certificate {@code own}, followed by those of {@code certificates} whose CAs have signed it. */
+    /** The certificate {@code own}, followed by those of {@code certificates} whose CAs have signed it; valid ones if there is a choice. */
     public static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> certificates) {
         var chain = new ArrayList<X509Certificate>();
+        var now = Instant.now();
         var next = Optional.of(own);
         while (next.isPresent()) {
             var last = next.get();
             chain.add(last);
             next = certificates.stream()
                     .filter(candidate -> !chain.contains(candidate) && hasSigned(candidate, last))
-                    .findFirst();
+                    .min(Comparator.comparing(candidate -> !isValidAt(candidate, now)));
         }
         return chain;
     }

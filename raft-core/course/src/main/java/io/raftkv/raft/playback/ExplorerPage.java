@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -111,16 +112,27 @@ public final class ExplorerPage {
         }
     }
 
-    /** Opens an address in a browser, but only for a user at a terminal. The scripts select the JDK's own console. */
-    @SuppressWarnings("SystemConsoleNull")
+    /** Opens an address in a browser, but only for a user at a terminal. */
     public static void open(String address) {
+        Path redirect = Path.of("raft-kv-" + ProcessHandle.current().pid() + ".html");
+        redirect.toFile().deleteOnExit();
+        open(address, redirect);
+    }
+
+    /**
+     * The same for a page that another process serves. The scripts select the JDK's own console.
+     *
+     * @param redirect where to write a page that leads to the address. Sandboxed browsers cannot read the temporary directory
+     */
+    @SuppressWarnings("SystemConsoleNull")
+    public static void open(String address, Path redirect) {
         String system = System.getProperty("os.name", "");
         var openers = system.startsWith("Mac")
                 ? List.of("open")
                 : system.startsWith("Windows") ? List.of("explorer.exe") : List.of("wslview", "xdg-open");
         for (String opener : System.console() == null ? List.<String>of() : openers) {
             try {
-                new ProcessBuilder(opener, address)
+                new ProcessBuilder(opener, withoutToken(address, redirect))
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectErrorStream(true)
                         .start();
@@ -129,6 +141,20 @@ public final class ExplorerPage {
                 // The caller has printed the address, too.
             }
         }
+    }
+
+    /**
+     * An argument that opens an address. Every user of the machine can read the arguments of a process, and the address of a
+     * local server contains its token. So this is the path of a page that redirects to it, and that only its owner may read.
+     */
+    static String withoutToken(String address, Path redirect) throws IOException {
+        if (!address.startsWith("http:")) {
+            return address;
+        }
+        Path file = redirect.toAbsolutePath();
+        Path next = Files.createTempFile(file.resolveSibling(""), "redirect", null); // only for its owner
+        Files.writeString(next, "<!doctype html><script>location.replace(" + json(address) + ")</script>");
+        return Files.move(next, file, StandardCopyOption.REPLACE_EXISTING).toString();
     }
 
     /**

@@ -21,6 +21,7 @@ public final class Interceptors {
     private final Pacing pacing;
     private final ElectionTiming elections;
     private final ApplyLag lag;
+    private final StateRepair repair;
     private final AckPolicy acks;
     private final Consumer<Input> step;
 
@@ -32,6 +33,7 @@ public final class Interceptors {
      * @param pacing withholds ticks while an idle group quiesces; see {@link Quiescence}
      * @param elections delays ticks while votes are slow, and drops pre-votes that would split the vote
      * @param lag keeps votes and the leadership from servers that cannot apply their log yet
+     * @param repair asks the leader for a snapshot if this server's state differs from that of a majority
      * @param acks drops repeated acknowledgements, and answers heartbeats and rounds of reads without waiting for the disk
      * @param step passes an input to the core
      */
@@ -43,6 +45,7 @@ public final class Interceptors {
             Pacing pacing,
             ElectionTiming elections,
             ApplyLag lag,
+            StateRepair repair,
             AckPolicy acks,
             Consumer<Input> step) {
         this.wipedServer = wipedServer;
@@ -52,6 +55,7 @@ public final class Interceptors {
         this.pacing = pacing;
         this.elections = elections;
         this.lag = lag;
+        this.repair = repair;
         this.acks = acks;
         this.step = step;
     }
@@ -65,7 +69,10 @@ public final class Interceptors {
     /** The part of a peer's message that the core receives; null if it is dropped. */
     public @Nullable Message inbound(Message message, long now) {
         completeness.check(message);
-        return lostEntries.hear(message, now) && elections.admits(message) && lag.admits(message, now)
+        return lostEntries.hear(message, now)
+                        && elections.admits(message)
+                        && lag.admits(message, now)
+                        && repair.admits(message, now)
                 ? space.admit(message)
                 : null;
     }

@@ -25,6 +25,9 @@ sealed interface Notice {
     /** The sender has stored committed entries that it has not applied for some time; see {@link ApplyLag}. */
     record ApplyingSlowly() implements Notice {}
 
+    /** The sender's state differs from that of a majority, and it needs the leader's; see {@link StateRepair}. */
+    record StateDiffers() implements Notice {}
+
     /**
      * Asks a leader how far its log is committed, because the sender knows that {@code index} is; see {@link LeaderCompleteness}.
      * The leader's core answers it like any read.
@@ -42,6 +45,7 @@ sealed interface Notice {
         return switch (this) {
             case DiskFull full -> new ProposalsRefused(from, to, term, List.of(), Refusal.TOO_MANY_UNCOMMITTED);
             case ApplyingSlowly slow -> new ForwardedReadResponse.Refused(from, to, term, 0);
+            case StateDiffers differs -> new ForwardedReadResponse.Refused(from, to, term, 1);
             case CommitQuestion(long index) -> new ForwardedRead(from, to, term, QUESTION_BASE + index);
             case CommitAnswer(long index, long commitIndex) ->
                 new ForwardedReadResponse.Granted(from, to, term, QUESTION_BASE + index, commitIndex);
@@ -53,6 +57,7 @@ sealed interface Notice {
         return switch (message) {
             case ProposalsRefused refused when refused.numbers().isEmpty() -> new DiskFull();
             case ForwardedReadResponse.Refused refused when refused.readId() == 0 -> new ApplyingSlowly();
+            case ForwardedReadResponse.Refused refused when refused.readId() == 1 -> new StateDiffers();
             case ForwardedRead read when isQuestion(read.readId()) -> new CommitQuestion(read.readId() - QUESTION_BASE);
             case ForwardedReadResponse.Granted read
             when isQuestion(read.readId()) -> new CommitAnswer(read.readId() - QUESTION_BASE, read.readIndex());

@@ -6,6 +6,7 @@ import io.raftkv.raft.core.ConfigurationEntry;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.status.Removals;
@@ -53,6 +54,10 @@ import org.slf4j.LoggerFactory;
  * (P 5.3). So each server that bootstraps generates a random nonce, and servers pass on all nonces that they know. Any two
  * majorities of the same voters share a member, whose two nonces distinguish the two clusters. A hash of the initial voters is
  * passed on like a nonce, for a second bootstrap with other voters.
+ *
+ * <p>Hosted replicas have no handshake and do not wait. Each draws a nonce at its first start, and their transport {@linkplain
+ * Transport#sendsNonces sends the nonces with each message}. So the members that have heard of a replica, also through their leader,
+ * recognize any other replica with its id.
  */
 public final class WipedServerGuard implements Transport.Introductions {
 
@@ -92,6 +97,8 @@ public final class WipedServerGuard implements Transport.Introductions {
     /** The index of the last configuration whose members were compared. This and the next fields belong to the loop. */
     private long observed = -1;
 
+    private boolean hasHeardGroup;
+
     private long remindAt;
 
     private long remindEvery = FIRST_REMINDER_NANOS;
@@ -127,10 +134,19 @@ public final class WipedServerGuard implements Transport.Introductions {
         this.onNews = onNews;
         this.onFailure = onFailure;
         this.remindAt = now + remindEvery;
+        // Without entries, this replica may have been created again, so it must not learn its predecessor's nonce.
+        if (transport.sendsNonces()
+                && status.get().lastLogIndex() < status.get().firstLogIndex()) {
+            drawNonce(participants);
+        }
         if (!isNew() || !transport.introduces()) {
             hasBegun = true;
             beginning.complete(null);
         }
+    }
+
+    private static void drawNonce(Participants participants) {
+        participants.addOwnNonce(new SecureRandom().nextLong());
     }
 
     /** Starts the transport. Messages are dropped, as a network would, until this server may take part. */
@@ -182,6 +198,31 @@ public final class WipedServerGuard implements Transport.Introductions {
     public void observe(Log log) {
         lastEntry = log.last();
         observe(log.configuration(), log.commitIndex());
+        // A replica with entries but no nonce comes from an earlier release, or has lost the file. In the second case
+        // its
+        // group knows the nonce, and the writer stores that one first.
+        if (transport.sendsNonces() && !hasHeardGroup && hearsGroup(log)) {
+            hasHeardGroup = true;
+            if (!nonces().containsKey(self)) {
+                writer.accept(WipedServerGuard::drawNonce);
+            }
+        }
+        // A replica that was added may have started with other voters, but a leader has the initial ones until they
+        // change.
+        if (transport.sendsNonces()
+                && log.configuration().index() <= 1
+                && !nonces().containsKey(Participants.INITIAL_VOTERS)
+                && status.get().role() == RoleName.LEADER) {
+            hearNonces(Map.of(
+                    Participants.INITIAL_VOTERS,
+                    hashOfVoters(log.configuration().configuration())));
+        }
+    }
+
+    /** Whether this server has heard from a leader, or as the leader from a majority. */
+    private boolean hearsGroup(Log log) {
+        RaftStatus now = status.get();
+        return now.leader() != 0 && (now.leader() != self || log.termAt(log.commitIndex()) == now.term());
     }
 
     /**
@@ -332,6 +373,18 @@ public final class WipedServerGuard implements Transport.Introductions {
             }
             isDecided = true;
         }
+        failAsWiped(peer);
+    }
+
+    /** A server with entries keeps running, because it may be the peer whose data is obsolete. */
+    @Override
+    public void hearOfPredecessor(long peer) {
+        if (hasEmptyLog()) {
+            writer.accept(list -> failAsWiped(peer)); // not on the transport's thread, which other groups share
+        }
+    }
+
+    private void failAsWiped(long peer) {
         var lost = StorageException.lostData("server " + Long.toHexString(self)
                 + " has taken part in the cluster before, as server " + Long.toHexString(peer)
                 + " remembers, but its data directory is empty. Without its votes and entries it must not continue under"
@@ -378,10 +431,11 @@ public final class WipedServerGuard implements Transport.Introductions {
     }
 
     private Map<Long, Long> drawNonces() {
-        long voters = configuration.voters().stream()
-                .sorted()
-                .reduce(0L, (hash, id) -> new SplittableRandom(hash ^ id).nextLong());
-        return Map.of(self, new SecureRandom().nextLong(), Participants.INITIAL_VOTERS, voters);
+        return Map.of(self, new SecureRandom().nextLong(), Participants.INITIAL_VOTERS, hashOfVoters(configuration));
+    }
+
+    private static long hashOfVoters(Configuration initial) {
+        return initial.voters().stream().sorted().reduce(0L, (hash, id) -> new SplittableRandom(hash ^ id).nextLong());
     }
 
     private boolean isConfirmed() {

@@ -25,7 +25,7 @@ public final class FailStop implements LoopBody {
         }
         try {
             return body.run(now);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) { // a state in another language may throw a checked exception
             failed = true;
             onFailure.accept(e);
             return WHEN_WOKEN;

@@ -127,7 +127,10 @@ public abstract sealed class SystemLoop implements Loop permits ThreadLoop, Pool
         takeTurn();
     }
 
-    /** Runs the body. The caller must hold the turn. */
+    /**
+     * Runs the body. The caller must hold the turn. The body may call the application's code, so an interrupt that it leaves ends
+     * with the turn. The thread may be a borrowed one, and keeps an interrupt that it had before.
+     */
     @SuppressWarnings("NonAtomicVolatileUpdate") // the turn is a lock
     final void runOnce() {
         woken.set(false);
@@ -137,14 +140,19 @@ public abstract sealed class SystemLoop implements Loop permits ThreadLoop, Pool
         long now = clock.getAsLong();
         turns = turns + 1;
         runner = Thread.currentThread();
+        boolean wasInterrupted = Thread.interrupted();
         try {
             deadline = body.run(now);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             deadline = now + AFTER_FAULT_NANOS;
             LOG.error(
                     "a loop failed and will run again in one second; this is a bug, please report it loop={}", name, e);
         } finally {
             runner = null;
+            var unused = Thread.interrupted();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

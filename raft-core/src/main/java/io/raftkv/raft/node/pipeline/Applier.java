@@ -1,5 +1,6 @@
 package io.raftkv.raft.node.pipeline;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
@@ -10,6 +11,7 @@ import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.StepObserver.Stage;
+import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.loop.FailStop;
 import io.raftkv.raft.node.request.GrantedReads;
 import io.raftkv.raft.node.status.Listeners;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * whether the queue has capacity before it hands over a batch.
  */
 public final class Applier<R> implements LoopBody, GrantedReads, Listeners.ApplyProgress {
+
+    private static final String DIVERGED =
+            "the state of this server differs from that of a majority; try again or use another server";
 
     /** Work for the state machine, done in order. */
     sealed interface Job<R> {}
@@ -72,6 +77,9 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
 
     /** Whether the consensus loop waits for the end of a batch. */
     private volatile boolean isAwaited;
+
+    /** Whether reads wait because the state differs from that of a majority. */
+    private volatile boolean holdsReaders;
 
     private final AtomicInteger waitingReaders = new AtomicInteger();
 
@@ -135,7 +143,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
      * state, this server would silently diverge.
      */
     public static void install(StateMachine<?> stateMachine, long lastIncludedIndex) {
-        stateMachine.install(lastIncludedIndex);
+        Uninterrupted.run(() -> stateMachine.install(lastIncludedIndex));
         if (stateMachine.appliedIndex() >= lastIncludedIndex) {
             return;
         }
@@ -154,7 +162,7 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
      */
     @Override
     public void read(Readers granted) {
-        boolean isIdle = unappliedBytes.get() == 0 && !isInstalling;
+        boolean isIdle = !hasDiverged() && unappliedBytes.get() == 0 && !isInstalling;
         if (isIdle && granted.readIndex() <= appliedIndex && !granted.includeQuery()) {
             granted.reads().forEach(read -> read.answer().complete(granted.readIndex()));
             return;
@@ -162,6 +170,10 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         waitingReaders.addAndGet(granted.reads().size());
         readers.add(granted);
         loop.wake();
+    }
+
+    private boolean hasDiverged() {
+        return stateMachine instanceof StoredStateMachine<?> stored && stored.hasDiverged();
     }
 
     /** The number of queued jobs. Slow, because it counts them; meant for metrics. */
@@ -227,6 +239,9 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
         appliedIndex = gathered.getLast().entries().getLast().index();
         observer.reached(Stage.APPLIED, gathered.getLast().entries().getLast());
         metrics.applied(commands.size());
+        if (hasDiverged()) {
+            failAll(waiting, new RaftException.OutcomeUnknown(DIVERGED));
+        }
         for (int i = 0; i < commands.size(); i++) {
             CompletableFuture<R> answer = waiting.get(i);
             if (answer != null && answer.complete(results.get(i))) {
@@ -244,14 +259,15 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
     private List<R> callStateMachine(List<LogEntry> commands, List<@Nullable CompletableFuture<R>> waiting) {
         try {
             long begin = environment.nanoTime();
-            List<R> results = stateMachine.apply(commands, position -> waiting.get(position) != null);
+            List<R> results =
+                    Uninterrupted.call(() -> stateMachine.apply(commands, position -> waiting.get(position) != null));
             metrics.stateMachineTook(environment.nanoTime() - begin);
             if (results.size() != commands.size()) {
                 throw Invariants.violation(
                         "the state machine answered " + results.size() + " of " + commands.size() + " commands");
             }
             return results;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             failAll(waiting, new RaftException.OutcomeUnknown("the state machine failed: " + e, e));
             throw e;
         }
@@ -267,8 +283,8 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
 
     private void serveReaders() {
         for (Readers next : readers) {
-            boolean ready = next.readIndex() <= appliedIndex;
-            if (ready) {
+            holdsReaders = hasDiverged();
+            if (!holdsReaders && next.readIndex() <= appliedIndex) {
                 next.reads().forEach(read -> read.answer().complete(next.readIndex()));
                 forget(next); // removed last, so that the remaining reads can still time out if one query blocks
             }
@@ -278,6 +294,10 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
     /** Fails the reads whose time is up. The consensus loop calls it, because the state machine may block the applier. */
     @Override
     public void expireReaders(long now) {
+        if (holdsReaders && !hasDiverged()) {
+            holdsReaders = false;
+            loop.wake();
+        }
         for (Readers next : readers) {
             if (next.deadline() <= now) {
                 fail(next, timedOut(next.readIndex()));
@@ -307,6 +327,9 @@ public final class Applier<R> implements LoopBody, GrantedReads, Listeners.Apply
     }
 
     private RaftException timedOut(long readIndex) {
+        if (hasDiverged()) {
+            return new RaftException.TimedOut(DIVERGED);
+        }
         long applied = appliedIndex;
         return new RaftException.TimedOut(
                 readIndex <= applied

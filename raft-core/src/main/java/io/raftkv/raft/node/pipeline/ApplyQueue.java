@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands committed entries to the applier in order, each once. It takes them from memory, or from disk if they are no
+ * Hands committed entries to the applier in order, each once unless the state is {@linkplain #rewindTo rewound}.
+ * It takes them from memory, or from disk if they are no
  * longer in memory, as after a restart. It never hands over more than the applier can queue, so a slow state machine
  * does not exhaust the memory.
  */
@@ -34,6 +35,8 @@ final class ApplyQueue<R> {
     /** The multiples of the golden ratio, modulo 1, are far apart for any run of ids. */
     private static final long GOLDEN_FRACTION = 0x9E37_79B9_7F4A_7C15L;
 
+    private record Rewind(long index, Runnable install) {}
+
     private final Log log;
     private final long self;
     private final Applier<R> applier;
@@ -41,6 +44,10 @@ final class ApplyQueue<R> {
     private final Removals removals;
     private long handedOver;
     private boolean fetching;
+    private @Nullable Rewind rewind;
+
+    /** The entries up to here were handed over before the last rewind. */
+    private long repeatedUpTo;
 
     /**
      * Whether a snapshot that covers everything up to {@code handedOver} is being installed. Until then nothing is
@@ -104,6 +111,13 @@ final class ApplyQueue<R> {
 
     /** Hands over the new entries up to {@code applicableIndex}, as far as the applier's queue has capacity. */
     void handOver(long applicableIndex, ClientRequests<R> requests) {
+        if (rewind != null && handedOver >= rewind.index()) {
+            repeatedUpTo = Math.max(repeatedUpTo, handedOver);
+            handedOver = rewind.index();
+            installing = true;
+            rewind.install().run();
+            rewind = null;
+        }
         while (handedOver < applicableIndex && !installing && !fetching && applier.takesMore()) {
             if (log.isInMemory(handedOver + 1)) {
                 handOver(log.entries(handedOver + 1, applicableIndex, MAX_BATCH_BYTES), requests);
@@ -120,7 +134,7 @@ final class ApplyQueue<R> {
      */
     void fetched(List<LogEntry> entries, ClientRequests<R> requests) {
         fetching = false;
-        if (!entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {
+        if (!installing && !entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {
             handOver(entries, requests);
         }
     }
@@ -128,8 +142,9 @@ final class ApplyQueue<R> {
     private void handOver(List<LogEntry> entries, ClientRequests<R> requests) {
         var waiting = new ArrayList<@Nullable CompletableFuture<R>>(entries.size());
         for (LogEntry entry : entries) {
-            waiting.add(entry.proposer() == self ? requests.committed(entry) : null);
-            if (entry.type() == EntryType.CONFIGURATION) {
+            boolean isNew = entry.index() > repeatedUpTo;
+            waiting.add(isNew && entry.proposer() == self ? requests.committed(entry) : null);
+            if (isNew && entry.type() == EntryType.CONFIGURATION) {
                 removals.committed(Configuration.decode(entry.payload()));
             }
         }
@@ -147,6 +162,15 @@ final class ApplyQueue<R> {
         installing = true;
         handedOver = lastIncludedIndex;
         removals.logBeginsAnew();
+    }
+
+    /**
+     * A snapshot will replace the state, although the log has all entries after {@code index}. They are then handed over again.
+     *
+     * @param install runs when the entry at {@code index} has been handed over, so the state never gets ahead of the durable log
+     */
+    void rewindTo(long index, Runnable install) {
+        rewind = new Rewind(index, install);
     }
 
     /** The snapshot is installed. */

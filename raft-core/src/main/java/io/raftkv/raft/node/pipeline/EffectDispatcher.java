@@ -5,6 +5,7 @@ import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.snapshot.SnapshotLoop;
 import java.util.List;
@@ -118,14 +119,37 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
     }
 
     @Override
-    public void snapshotArrived(InstallSnapshot request) {
+    public void takenForRepair(long follower, long index) {
+        parts.inbox.complete(() -> {
+            Raft raft = parts.raft;
+            if (raft.isLeader()
+                    && index >= raft.log().firstIndex() - 1
+                    && index <= raft.log().commitIndex()) {
+                parts.snapshots.send(
+                        new InstallSnapshot(
+                                raft.self(),
+                                follower,
+                                raft.currentTerm(),
+                                raft.log().snapshotAt(index)),
+                        parts.environment.nanoTime());
+            }
+        });
+    }
+
+    @Override
+    public void snapshotArrived(InstallSnapshot request, boolean isForRepair) {
         parts.inbox.complete(() -> {
             parts.interceptors.inboundSnapshot(request);
             long logStart = parts.raft.log().firstIndex() - 1;
             parts.step(new Input.MessageReceived(request));
             boolean wanted = parts.raft.log().firstIndex() - 1 > logStart;
+            long index = request.snapshot().lastIncluded().index();
             if (wanted) {
                 parts.applyQueue.beginInstall(parts.raft.log().firstIndex() - 1, parts.requests);
+            } else if (isForRepair
+                    && index >= logStart
+                    && index <= parts.raft.log().commitIndex()) {
+                parts.applyQueue.rewindTo(index, () -> parts.snapshots.install(index));
             } else {
                 parts.snapshots.notNeeded(request);
             }

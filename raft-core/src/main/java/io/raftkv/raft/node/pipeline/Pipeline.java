@@ -20,6 +20,7 @@ import io.raftkv.raft.node.interceptor.ElectionTiming;
 import io.raftkv.raft.node.interceptor.Interceptors;
 import io.raftkv.raft.node.interceptor.LeaderCompleteness;
 import io.raftkv.raft.node.interceptor.LostEntries;
+import io.raftkv.raft.node.interceptor.StateRepair;
 import io.raftkv.raft.node.interceptor.WipedServerGuard;
 import io.raftkv.raft.node.loop.FailStop;
 import io.raftkv.raft.node.request.ClientRequests;
@@ -176,6 +177,7 @@ public final class Pipeline<R> {
                 hosting.pacing(),
                 new ElectionTiming(raft, environment.random(), this::step),
                 lag,
+                new StateRepair(raft, snapshots::needsRepair, snapshots::takeForRepair, environment.transport()::send),
                 acks,
                 this::step);
         this.consensus = new ConsensusLoop<>(this);

@@ -103,7 +103,7 @@ public final class Shutdown {
 
     /** Closes the parts, or waits for the thread that is closing them to call {@link #markClosed}. */
     public void close() {
-        Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : closeParts);
+        Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : closeParts::run);
     }
 
     public void markClosed() {

@@ -1,5 +1,6 @@
 package io.raftkv.raft.node.request;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.node.RequestObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,11 +43,17 @@ public final class ObservedAnswer<T> extends CompletableFuture<T> {
         return passedOn;
     }
 
+    /** One thread completes many futures in a row, and the actions of one must not interrupt those of the next. */
+    @Override
+    public boolean complete(T result) {
+        return Uninterrupted.call(() -> super.complete(result));
+    }
+
     @Override
     public boolean completeExceptionally(Throwable failure) {
         if (!isDone()) {
             onFailure.run();
         }
-        return super.completeExceptionally(failure);
+        return Uninterrupted.call(() -> super.completeExceptionally(failure));
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.FreeSpace;
@@ -20,6 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a snapshot is complete, no other one is received until the core has decided about it, and until it is
  * installed if the log now begins after it. Another snapshot would overwrite the data that the log relies on.
+ *
+ * <p>A state that differs from that of a majority is also replaced by a snapshot whose entries the log has.
  */
 final class IncomingSnapshots {
 
@@ -40,7 +43,7 @@ final class IncomingSnapshots {
      * A snapshot and its latest offer. Another leader, or the same leader in a later term, may continue a transfer that
      * an earlier one began.
      */
-    private record Incoming(SnapshotPart.Offer offer, SnapshotReceiver receiver) {
+    private record Incoming(SnapshotPart.Offer offer, SnapshotReceiver receiver, boolean isForRepair) {
         long missingBytes() {
             return offer.manifest().totalBytes() - receiver.offset();
         }
@@ -52,7 +55,8 @@ final class IncomingSnapshots {
     private final SnapshotLoop.Listener listener;
     private final long timeoutNanos;
 
-    private @Nullable Incoming incoming;
+    private volatile @Nullable Incoming incoming;
+
     private Inbox inbox = Inbox.OPEN;
     private long heardAt;
 
@@ -81,9 +85,11 @@ final class IncomingSnapshots {
         if (inbox != Inbox.OPEN) {
             return; // the leader will offer it again
         }
-        if (request.snapshot().lastIncluded().index() <= status.commitIndex()) {
+        long index = request.snapshot().lastIncluded().index();
+        boolean isForRepair = stateMachine instanceof StoredStateMachine<?> stored && stored.isRepairedBy(index);
+        if (!isForRepair && index <= status.commitIndex()) {
             // The core's response tells the leader that this server does not need the snapshot.
-            listener.snapshotArrived(request);
+            listener.snapshotArrived(request, /* isForRepair= */ false);
             acknowledge(offer, bytes);
             return;
         }
@@ -96,7 +102,7 @@ final class IncomingSnapshots {
                 }
                 // Call receive() before checking the space for the data: it deletes another snapshot, or resumes this
                 // one.
-                current = new Incoming(offer, stateMachine.receive(offer.manifest()));
+                current = new Incoming(offer, stateMachine.receive(offer.manifest()), isForRepair);
                 incoming = current;
                 requireSpaceFor(current.missingBytes());
             } catch (StorageException.NoSpace full) {
@@ -110,7 +116,7 @@ final class IncomingSnapshots {
                     bytes,
                     current.receiver().offset());
         }
-        incoming = new Incoming(offer, current.receiver());
+        incoming = new Incoming(offer, current.receiver(), isForRepair);
         heardAt = now;
         acknowledge(offer, current.receiver().offset());
     }
@@ -171,7 +177,7 @@ final class IncomingSnapshots {
             current.receiver().complete();
             acknowledge(current.offer(), current.receiver().offset());
             inbox = Inbox.DECIDING;
-            listener.snapshotArrived(current.offer().request());
+            listener.snapshotArrived(current.offer().request(), current.isForRepair());
         }
     }
 
@@ -205,6 +211,21 @@ final class IncomingSnapshots {
         inbox = Inbox.INSTALLING;
     }
 
+    private boolean awaitsRepair() {
+        return stateMachine instanceof StoredStateMachine<?> stored && stored.awaitsRepair();
+    }
+
+    /** See {@link SnapshotLoop#needsRepair}. */
+    boolean needsRepair() {
+        return awaitsRepair() && incoming == null;
+    }
+
+    /** Whether a snapshot for a differing state is arriving. A checkpoint would compact the entries that follow it. */
+    boolean isRepairing() {
+        Incoming current = incoming;
+        return current != null && current.isForRepair();
+    }
+
     boolean isInstalling() {
         return inbox == Inbox.INSTALLING;
     }
@@ -217,8 +238,9 @@ final class IncomingSnapshots {
 
     /** Ends the current transfer, if there is one. */
     void close() {
-        if (incoming != null) {
-            incoming.receiver().close();
+        Incoming current = incoming;
+        if (current != null) {
+            current.receiver().close();
             incoming = null;
         }
     }

@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +61,12 @@ final class OutgoingSnapshots {
 
     /** Whether the core has requested a snapshot since the last attempt to take one. */
     private boolean isNewlyWanted;
+
+    /** The followers that have asked for a snapshot since then, because their state differs. */
+    private final Set<Long> toRepair = new TreeSet<>();
+
+    /** Until then, such followers get the latest snapshot. They repeat their request while it is being taken. */
+    private long renewForRepairAt = Long.MIN_VALUE;
 
     /** Whether the last attempt had no disk space, or the state has refused it. */
     private boolean isPostponed;
@@ -107,12 +115,19 @@ final class OutgoingSnapshots {
         isNewlyWanted = true;
     }
 
+    /** A follower needs a snapshot although its log is complete. */
+    void wantForRepair(long follower) {
+        if (!outgoing.containsKey(follower)) {
+            toRepair.add(follower);
+        }
+    }
+
     /** When {@link #take} must be called, in nanoseconds. */
     long takeAt() {
         if (isPostponed) {
             return retryAt;
         }
-        return isNewlyWanted ? Long.MIN_VALUE : LoopBody.WHEN_WOKEN;
+        return isNewlyWanted || !toRepair.isEmpty() ? Long.MIN_VALUE : LoopBody.WHEN_WOKEN;
     }
 
     /** Takes the snapshot that is wanted, unless the latest one reaches far enough. */
@@ -122,7 +137,12 @@ final class OutgoingSnapshots {
         boolean isWanted = isNewlyWanted
                 || listener.status().progress().stream().anyMatch(peer -> peer.state() == PeerProgress.State.SNAPSHOT);
         isNewlyWanted = false;
+        var followers = List.copyOf(toRepair);
+        toRepair.clear();
         try {
+            if (!followers.isEmpty()) {
+                takeForRepair(followers, now);
+            }
             if (isWanted) {
                 listener.report(new Input.SnapshotTaken(latest(now).manifest().lastIncludedIndex()));
             }
@@ -140,10 +160,29 @@ final class OutgoingSnapshots {
         }
     }
 
+    /** A follower cannot use a snapshot that is older than its own checkpoint. */
+    private void takeForRepair(List<Long> followers, long now) {
+        boolean renews = now >= renewForRepairAt;
+        if (renews) {
+            wantedFrom = Math.max(wantedFrom, stateMachine.appliedIndex());
+        }
+        long index = latest(now).manifest().lastIncludedIndex();
+        if (renews) {
+            renewForRepairAt = clock.getAsLong() + takingNanos;
+        }
+        followers.forEach(follower -> listener.takenForRepair(follower, index));
+    }
+
+    private boolean hasDiverged() {
+        return stateMachine instanceof StoredStateMachine<?> stored && stored.hasDiverged();
+    }
+
     private Snapshot latest(long now) {
         Snapshot snapshot = taken;
-        boolean isWrong = stateMachine instanceof StoredStateMachine<?> own && own.hasDiverged();
-        if (snapshot == null || isWrong || snapshot.manifest().lastIncludedIndex() < wantedFrom || now >= renewAt) {
+        if (snapshot == null
+                || hasDiverged()
+                || snapshot.manifest().lastIncludedIndex() < wantedFrom
+                || now >= renewAt) {
             retireTaken();
             snapshot = stateMachine instanceof StoredStateMachine<?> stored
                     ? stored.snapshotForFollower()
@@ -212,6 +251,10 @@ final class OutgoingSnapshots {
 
     /** Sends as much as the windows and the rate limit allow. Returns when to call it again, in nanoseconds. */
     long run(long now) {
+        if (hasDiverged()) {
+            outgoing.values().forEach(transfer -> listener.report(new Input.SnapshotTransferEnded(transfer.request())));
+            close();
+        }
         long next = LoopBody.WHEN_WOKEN;
         Iterator<OutgoingSnapshot> all = outgoing.values().iterator();
         while (all.hasNext()) {
@@ -264,7 +307,8 @@ final class OutgoingSnapshots {
         return open.size() < before;
     }
 
-    private void retireTaken() {
+    /** Gives up the latest snapshot, as soon as nobody receives it. */
+    void retireTaken() {
         taken = null;
         renewAt = LoopBody.WHEN_WOKEN;
         open.removeIf(this::closeIfUnused);
@@ -279,7 +323,7 @@ final class OutgoingSnapshots {
         return true;
     }
 
-    /** The node has stopped. */
+    /** Ends all transfers. */
     void close() {
         outgoing.clear();
         retireTaken();

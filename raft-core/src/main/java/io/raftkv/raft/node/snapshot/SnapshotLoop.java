@@ -1,5 +1,6 @@
 package io.raftkv.raft.node.snapshot;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.node.Environment;
@@ -50,8 +51,15 @@ public final class SnapshotLoop<R> implements LoopBody {
         /** An input for the core: a snapshot is ready to be sent, or its transfer has ended, successfully or not. */
         void report(Input input);
 
-        /** A snapshot has arrived completely and is durable. */
-        void snapshotArrived(InstallSnapshot request);
+        /** The snapshot that a follower has {@linkplain #takeForRepair asked for} is ready, and ends at {@code index}. */
+        void takenForRepair(long follower, long index);
+
+        /**
+         * A snapshot has arrived completely and is durable.
+         *
+         * @param isForRepair whether it must replace the state even if the log has all its entries
+         */
+        void snapshotArrived(InstallSnapshot request, boolean isForRepair);
 
         /** The state machine's state was replaced by a snapshot. */
         void snapshotInstalled();
@@ -128,6 +136,16 @@ public final class SnapshotLoop<R> implements LoopBody {
         submit(() -> outgoing.want(index));
     }
 
+    /** Takes a snapshot for a follower whose state differs from that of a majority. */
+    public void takeForRepair(long follower) {
+        submit(() -> outgoing.wantForRepair(follower));
+    }
+
+    /** Whether this server waits for the offer of a snapshot that replaces its differing state. Any thread may call it. */
+    public boolean needsRepair() {
+        return incoming.needsRepair();
+    }
+
     /** Sends the latest snapshot. */
     public void send(InstallSnapshot request, long now) {
         submit(() -> outgoing.send(request, now));
@@ -145,7 +163,7 @@ public final class SnapshotLoop<R> implements LoopBody {
         submit(() -> incoming.notNeeded(request));
     }
 
-    /** Installs the snapshot that has arrived. The log now begins after it, durably. */
+    /** Installs the snapshot that has arrived. The log has all entries after it, durably. */
     public void install(long lastIncludedIndex) {
         submit(() -> {
             incoming.beginInstall();
@@ -156,7 +174,10 @@ public final class SnapshotLoop<R> implements LoopBody {
     private void installed(long lastIncludedIndex) {
         LOG.info("installed a snapshot lastIncludedIndex={}", lastIncludedIndex);
         metrics.snapshotInstalled();
-        submit(incoming::reopen);
+        submit(() -> {
+            outgoing.retireTaken(); // it is one of the former state
+            incoming.reopen();
+        });
         listener.snapshotInstalled();
     }
 
@@ -168,19 +189,20 @@ public final class SnapshotLoop<R> implements LoopBody {
     @Override
     public long run(long now) {
         for (Runnable job = jobs.poll(); job != null; job = jobs.poll()) {
-            job.run();
+            Uninterrupted.run(job::run);
         }
         parts.drainTo(drained);
         for (SnapshotPart part : drained) {
-            handle(part, now);
+            Uninterrupted.run(() -> handle(part, now));
         }
         drained.clear();
         incoming.checkArrival();
-        if (incoming.isInstalling()) {
-            return outgoing.run(now);
+        long abandonAt = incoming.endIfAbandoned(now);
+        if (incoming.isInstalling() || incoming.isRepairing()) {
+            return Math.min(send(now), abandonAt);
         }
         workOnState(now);
-        long next = Math.min(Math.min(outgoing.run(now), outgoing.takeAt()), incoming.endIfAbandoned(now));
+        long next = Math.min(Math.min(send(now), outgoing.takeAt()), abandonAt);
         return checkpoints.dueAt() > now ? Math.min(next, checkpoints.dueAt()) : next;
     }
 
@@ -190,13 +212,17 @@ public final class SnapshotLoop<R> implements LoopBody {
      */
     private void workOnState(long now) {
         if (outgoing.takeAt() <= now) {
-            outgoing.take(now);
+            Uninterrupted.run(() -> outgoing.take(now));
         } else if (checkpoints.dueAt() <= now) {
-            checkpoints.take(now);
+            Uninterrupted.run(() -> checkpoints.take(now));
         }
         if (checkpoints.dueAt() <= now) {
             loop.wake();
         }
+    }
+
+    private long send(long now) {
+        return Uninterrupted.call(() -> outgoing.run(now));
     }
 
     private void handle(SnapshotPart part, long now) {

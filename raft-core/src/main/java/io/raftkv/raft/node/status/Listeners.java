@@ -1,5 +1,6 @@
 package io.raftkv.raft.node.status;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
@@ -192,8 +193,8 @@ public final class Listeners {
         public long run(long now) {
             for (Runnable event = events.poll(); event != null; event = events.poll()) {
                 try {
-                    event.run();
-                } catch (RuntimeException | Error e) {
+                    Uninterrupted.run(event::run);
+                } catch (Throwable e) { // a listener in another language may throw a checked exception
                     LOG.error(
                             "a listener threw an exception; it is still told of later events listener={}",
                             listener.getClass().getName(),

@@ -41,6 +41,7 @@ class WipedServerGuardTest {
 
     private RaftStorage storage;
     private final List<Throwable> failures = new ArrayList<>();
+    private boolean sendsNonces;
     private final List<Transport.Receiver> receivers = new ArrayList<>();
     private final List<Boolean> introducedAgainAsNew = new ArrayList<>();
 
@@ -225,6 +226,14 @@ class WipedServerGuardTest {
         assertThat(failures).hasSize(expectedFailures);
     }
 
+    @Test
+    void hostedReplicaWithoutEntriesDrawsItsNonceBeforeItHearsAnyPeer() {
+        storage.participants().add(1); // as if it was created with a state
+        sendsNonces = true;
+
+        assertThat(participation(configuration(3)).nonces()).containsOnlyKeys(1L);
+    }
+
     private static Configuration configuration(int voters) {
         return Configuration.of(LongStream.rangeClosed(1, voters).boxed().toList());
     }
@@ -245,6 +254,11 @@ class WipedServerGuardTest {
     }
 
     private final class Introducing implements Transport {
+        @Override
+        public boolean sendsNonces() {
+            return sendsNonces;
+        }
+
         @Override
         public boolean introduces() {
             return true;

@@ -113,7 +113,7 @@ public final class SimulatedCluster<R> implements Cluster {
             empty.add(new RecoverCluster.NewServer(
                     disk, new Identity(cluster.clusterId, id), stateMachines.of(id, disk)));
         }
-        var source = RecoverCluster.run(survivors, cluster.firstConfiguration, empty);
+        var source = RecoverCluster.run(survivors, cluster.firstConfiguration, empty, /* floor= */ 0);
         cluster.guarantees.beginAfter(source.lastApplied());
         for (long id : cluster.ids()) {
             cluster.disk(id).losePower();

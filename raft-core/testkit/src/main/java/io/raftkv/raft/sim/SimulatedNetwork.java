@@ -24,6 +24,10 @@ public final class SimulatedNetwork {
     private final Simulation simulation;
     private final Trace trace;
     private final Map<Long, SimulatedTransport> receivers = new HashMap<>();
+
+    /** By host and group. A {@link Parcel} has no nonces, so it arrives with the latest ones that its sender has sent. */
+    private final Map<List<Long>, Map<Long, Long>> nonces = new HashMap<>();
+
     private final Map<Link, SimulatedLink> links = new HashMap<>();
     private final Set<Long> unplugged = new HashSet<>();
     private Predicate<Parcel> holds = parcel -> false;
@@ -179,6 +183,22 @@ public final class SimulatedNetwork {
 
     void disconnect(long server, SimulatedTransport receiver) {
         receivers.remove(server, receiver);
+    }
+
+    void attachNonces(Freight freight, Map<Long, Long> latest) {
+        nonces.put(senderOf(freight), latest);
+    }
+
+    Map<Long, Long> noncesOf(Freight freight) {
+        return nonces.getOrDefault(senderOf(freight), Map.of());
+    }
+
+    private static List<Long> senderOf(Freight freight) {
+        return switch (freight) {
+            case Freight.OfMessage f -> List.of(f.from(), f.group());
+            case Freight.OfSnapshot f -> List.of(f.from(), f.group());
+            case Freight.Heartbeat f -> List.of(f.from());
+        };
     }
 
     /** The message as it would come out of a real connection. */

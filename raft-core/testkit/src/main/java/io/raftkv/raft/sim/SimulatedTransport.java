@@ -9,6 +9,7 @@ import io.raftkv.raft.transport.SharedTransport;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class SimulatedTransport implements SharedTransport {
     /** Null before the start and after the end. */
     private @Nullable Receiver receiver;
 
-    private Consumer<Freight> host = dropped -> {};
+    private BiConsumer<Freight, Map<Long, Long>> host = (dropped, nonces) -> {};
     private LongConsumer suspectListener = peer -> {};
     private Runnable ownMessageListener = () -> {};
 
@@ -50,7 +51,7 @@ final class SimulatedTransport implements SharedTransport {
     void receive(Parcel parcel) {
         heardFrom.add(parcel.from());
         if (parcel instanceof Parcel.OfFreight(var freight)) {
-            host.accept(freight);
+            host.accept(freight, network.noncesOf(freight));
         } else {
             parcel.deliver(requireNonNull(receiver));
         }
@@ -58,6 +59,11 @@ final class SimulatedTransport implements SharedTransport {
 
     @Override
     public void onFreight(Consumer<Freight> newHost) {
+        onFreightWithNonces((freight, nonces) -> newHost.accept(freight));
+    }
+
+    @Override
+    public void onFreightWithNonces(BiConsumer<Freight, Map<Long, Long>> newHost) {
         host = newHost;
     }
 
@@ -79,6 +85,12 @@ final class SimulatedTransport implements SharedTransport {
     @Override
     public void carry(Freight freight) {
         send(new Parcel.OfFreight(freight));
+    }
+
+    @Override
+    public void carry(Freight freight, Map<Long, Long> nonces) {
+        network.attachNonces(freight, nonces);
+        carry(freight);
     }
 
     @Override

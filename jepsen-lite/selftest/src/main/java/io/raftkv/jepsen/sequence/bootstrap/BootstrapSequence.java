@@ -227,7 +227,8 @@ public final class BootstrapSequence {
         boolean isAlone = mayStopOthers(members);
         members.forEach(site::wipe);
         Instant time = run.chance(70) ? Instant.now() : null;
-        var creation = new Creation("restore", backup.writes(), time == null ? 0 : site.histories.highestRevision());
+        var creation = new Creation(
+                "restore", backup.writes(), isLibrary && time == null ? 0 : site.histories.highestRevision());
         boolean isComplete = true;
         for (Machine member : members) {
             member.clusterId = backup.clusterId() + 1;

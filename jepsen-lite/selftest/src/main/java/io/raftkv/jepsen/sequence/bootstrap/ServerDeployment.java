@@ -101,9 +101,6 @@ final class ServerDeployment implements Deployment {
     public void restore(Machine machine, List<Machine> members, Path backup, @Nullable Instant time) {
         var words = memberFlags(machine, members);
         words.addAll(0, List.of("snapshot", "restore", backup.toString()));
-        if (time != null) {
-            words.addAll(List.of("--raise-revision", "--restore-time=" + time));
-        }
         kvutl(words);
     }
 

@@ -81,7 +81,8 @@ record HistorySteps(SequenceRun run, TestedStore store, KvClient client) {
     private void mirror() throws Exception {
         var cluster = store.cluster;
         String line = "make-mirror " + cluster.clientUrl(1) + "," + cluster.clientUrl(2)
-                + " --prefix=k/ --dest-prefix=copy/k/ --dest-user=root --dest-keyspace=" + store.keyspace
+                + " --prefix=k/ --dest-prefix=copy/k/ --dest-user=root"
+                + (store.keyspace.isEmpty() ? "" : " --dest-keyspace=" + store.keyspace)
                 + " --max-txn-ops=" + run.random().nextInt(1, 4);
         store.change(8, 0);
         var first = store.begin(line);
@@ -153,7 +154,12 @@ record HistorySteps(SequenceRun run, TestedStore store, KvClient client) {
                 }
             });
             String line = "undo --rev=" + good + " --until=" + until + " --prefix=" + prefix + flag;
-            String printed = store.kvctl(line, "").require(0);
+            boolean isWhole = store.pairs(prefix, good).entrySet().stream()
+                    .filter(former -> !former.getValue().equals(then.get(former.getKey())))
+                    .allMatch(former -> List.of(
+                                    former.getValue().value(), former.getValue().lease())
+                            .equals(after.get(former.getKey())));
+            String printed = store.kvctl(line, "").require(isWhole || !flag.isEmpty() ? 0 : 1);
             requireEqual("the values and leases after kvctl " + line, contents("", 0), flag.isEmpty() ? after : before);
             after.entrySet().removeAll(before.entrySet());
             String count = printed.replaceFirst("(?s).*?(\\d+) keys? (would be )?written back.*", "$1");

@@ -77,7 +77,7 @@ record LeaseSteps(SequenceRun run, TestedStore store, KvClient client) {
         requireEqual("the keys of renewed leases after twice their TTL", store.pairs("alive/", 0), pairs);
         requireEqual("whether a renewed lease is lost", lease.isLost(), false);
         client.leases().revoke(other);
-        await("the end of kvctl lease keep-alive", renewing).require(0);
+        await("the end of kvctl lease keep-alive", renewing).require(1);
         var lost = lease.lost();
         TestedStore.SERVERS.forEach(run.network()::isolate);
         VirtualTime.sleep(ttl.plus(MOMENT));

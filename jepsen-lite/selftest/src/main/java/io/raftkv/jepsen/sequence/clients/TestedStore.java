@@ -50,7 +50,9 @@ final class TestedStore {
     }
 
     KvClientConfig config(List<Integer> servers) {
-        return cluster.config(servers).withKeyspace(keyspace);
+        return keyspace.isEmpty()
+                ? cluster.config(servers)
+                : cluster.config(servers).withKeyspace(keyspace);
     }
 
     /** Returns the choices in turn. Each seed begins two further, so two seeds that ask twice get four. */
@@ -86,7 +88,8 @@ final class TestedStore {
     }
 
     CommandResult kvctl(String line, String input) {
-        return cluster.kvctl(SERVERS, input, List.of(("--keyspace=" + keyspace + " " + line).split(" +", -1)));
+        String flag = keyspace.isEmpty() ? "" : "--keyspace=" + keyspace + " ";
+        return cluster.kvctl(SERVERS, input, List.of((flag + line).split(" +", -1)));
     }
 
     /** Starts a command that does not end by itself. The result interrupts it, and returns what it has printed. */

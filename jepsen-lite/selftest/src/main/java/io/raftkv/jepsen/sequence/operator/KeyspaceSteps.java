@@ -71,12 +71,13 @@ record KeyspaceSteps(Operator operator, SequenceRun run, KvCluster cluster, Repo
         operator.work(3);
         String name = operator.anyKeyspace();
         operator.kvctl(1, "keyspace restore", name, file);
-        int bump = run.pick(List.of(0, 0, 1, 1_000));
+        var bump = run.pick(List.of(List.of(), List.of("--bump-revision=0"), List.of("--bump-revision=1")));
         var settings = run.chance(50) ? operator.newSettings(name, Operator.SIZE) : List.of();
-        operator.kvctl(0, "keyspace restore", name, file, "--replace", name, "--bump-revision", bump, settings);
+        var begun = Instant.now();
+        operator.kvctl(0, "keyspace restore", name, file, "--replace", name, bump, settings);
         operator.models.put(name, saved);
-        if (bump > 0) {
-            saved.raiseTo(saved.revision + bump);
+        if (!bump.contains("--bump-revision=0")) {
+            operator.expectRaised(name, begun);
         }
     }
 

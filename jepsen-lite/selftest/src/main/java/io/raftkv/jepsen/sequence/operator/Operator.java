@@ -166,7 +166,11 @@ final class Operator {
     /** Lets empty servers join until the cluster has its usual size. */
     void grow() {
         while (cluster.running().size() < SIZE) {
-            start(unusedServer());
+            int server = unusedServer();
+            if (hasAuth && !cluster.hasTls()) { // nothing identifies the server
+                eventually(() -> kvctl(0, "member add n" + server, "--peer-urls", cluster.peerUrl(server)));
+            }
+            start(server);
         }
     }
 }

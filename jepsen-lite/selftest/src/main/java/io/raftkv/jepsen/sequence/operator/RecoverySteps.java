@@ -39,7 +39,9 @@ record RecoverySteps(Operator operator, SequenceRun run, KvCluster cluster, Repo
         for (int server : operator.killAll()) {
             operator.moveAside(server);
         }
+        var begun = Instant.now();
         int server = create("snapshot restore", List.of(backup));
+        operator.models.keySet().forEach(name -> operator.expectRaised(name, begun));
         require(cluster.server(server).identity().clusterId() != formerId, "a restored cluster has the former id");
         operator.grow();
         reports.awaitReady();
@@ -111,8 +113,10 @@ record RecoverySteps(Operator operator, SequenceRun run, KvCluster cluster, Repo
             operator.kvctl(1, "snapshot save --all-keyspaces --command-timeout=1s", backup);
             checkBackup(Path.of(backup + ".incomplete"), "stale");
             operator.restart(operator.anyServer()); // the latest writes are now only in its log
-            operator.kvctl(0, "snapshot save --command-timeout=1s", backup);
-            String status = operator.kvutl("snapshot status", backup).require(0);
+            Path file = run.newPath("stale.db");
+            operator.kvctl(1, "snapshot save --command-timeout=1s", file);
+            String status = operator.kvutl("snapshot status", Path.of(file + ".incomplete"))
+                    .require(0);
             requireText("the snapshot of a survivor", status, "^\\w+, " + operator.model(DEFAULT).revision + ",");
         }
         int server = operator.killAll().getFirst();
@@ -142,8 +146,9 @@ record RecoverySteps(Operator operator, SequenceRun run, KvCluster cluster, Repo
             var diagnose = Operator.words("diagnose --output=json --command-timeout=2s");
             eventually(() ->
                     requireText("diagnose", cluster.kvctl(side, "", diagnose).require(1), "other_cluster"));
-            Path backup = run.newPath("side.db");
-            cluster.kvctl(side, "", Operator.words("snapshot save", backup)).require(0);
+            Path backup = run.newPath("side.backup");
+            cluster.kvctl(side, "", Operator.words("snapshot save --all-keyspaces", backup))
+                    .require(0);
             operator.kvutl("snapshot status", backup).require(0);
         }
         cluster.stop(lone);
