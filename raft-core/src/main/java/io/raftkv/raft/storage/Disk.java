@@ -56,6 +56,11 @@ public interface Disk {
     /** The free space on the file system of this directory, in bytes. */
     long usableBytes() throws IOException;
 
+    /** The part of {@link #usableBytes} that other writers of this process need, and that new entries must therefore leave. */
+    default long claimedBytes() throws IOException {
+        return 0;
+    }
+
     /** The directory as operators know it, for messages. */
     String describe();
 

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The budget of a node's disk. Whatever needs space asks here first, because a disk that is completely full fails during a
- * write, which stops the server. The reserve keeps space free for writes that cannot be refused: term and vote, truncations,
- * and whatever frees space.
+ * What a node's log and the copies of its state may take of the {@link DiskBudget}. They ask here first, because a disk that is
+ * completely full fails during a write, which stops the server. The reserve keeps space free for writes that cannot be refused: term
+ * and vote, truncations, and whatever frees space.
  *
  * <p>For the log, the file system is asked once a second, and more often only while the log grows fast or after a refusal. In
  * between, the growth of the log is subtracted. For a copy of the state, it is asked each time.
@@ -53,6 +53,7 @@ public final class FreeSpace {
     private final long withheldBytes;
 
     private volatile long usableBytes = Long.MAX_VALUE;
+    private volatile long claimedBytes;
     private volatile boolean refused;
 
     private boolean measured;
@@ -71,11 +72,33 @@ public final class FreeSpace {
      * before the first measurement. Any thread may call it; it makes no system call.
      */
     public boolean hasRoomFor(long bytes) {
-        if (bytes <= Math.min(unreservedBytes(), untilCheckpoint.get()) - withheldBytes) {
+        if (bytes <= roomBytes()) {
             return true;
         }
         refused = true;
         return false;
+    }
+
+    private long roomBytes() {
+        return Math.min(unreservedBytes(), untilCheckpoint.get()) - claimedBytes - withheldBytes;
+    }
+
+    /** Whether the log has reached the reserve, as of the last measurement. */
+    boolean isInReserve() {
+        return roomBytes() <= 0;
+    }
+
+    /** Whether the room for the log is less than twice the reserve, as of the last measurement. Any thread may call it. */
+    public boolean isNearReserve() {
+        return roomBytes() < 2 * reserveBytes;
+    }
+
+    /**
+     * Whether this many bytes of entries fit that free space. They may use three quarters of the reserve, and are too small to matter for the
+     * claims of other writers. Otherwise like {@link #hasRoomFor(long)}.
+     */
+    public boolean hasRoomToFreeSpace(long bytes) {
+        return hasRoomFor(bytes - claimedBytes, reserveBytes / 4 * 3);
     }
 
     /**
@@ -213,7 +236,7 @@ public final class FreeSpace {
             return "the log cannot be compacted: " + ofCheckpoint;
         }
         return "the disk of data directory " + disk.describe() + " has " + unreservedBytes() / MIB
-                + " MiB left, and the last " + reserveBytes / MIB
+                + " MiB left, and the last " + (reserveBytes + claimedBytes) / MIB
                 + " MiB are kept in reserve. Free some space, or enlarge the disk";
     }
 
@@ -235,6 +258,7 @@ public final class FreeSpace {
             measuredAt = now;
             grownSinceBytes = 0;
             usableBytes = askForUsableBytes();
+            claimedBytes = ask(disk::claimedBytes);
         }
     }
 
@@ -247,9 +271,18 @@ public final class FreeSpace {
         usableBytes = left;
     }
 
+    @FunctionalInterface
+    private interface Measurement {
+        long bytes() throws IOException;
+    }
+
     private long askForUsableBytes() {
+        return ask(disk::usableBytes);
+    }
+
+    private long ask(Measurement measurement) {
         try {
-            return disk.usableBytes();
+            return measurement.bytes();
         } catch (IOException e) {
             throw new StorageException(
                     "cannot read the free space of data directory " + disk.describe() + ": " + FileTrouble.reason(e)

@@ -182,6 +182,19 @@ public final class NioDisk implements Disk {
         return limiting.equals(root) ? own : Math.min(own, usableBytes(limiting));
     }
 
+    @Override
+    public long claimedBytes() throws IOException {
+        var own = DiskBudget.of(root);
+        return limiting.equals(root)
+                ? own.claimedBytes()
+                : Math.max(
+                        0,
+                        usableBytes()
+                                - Math.min(
+                                        own.bytesForNewData(),
+                                        DiskBudget.of(limiting).bytesForNewData()));
+    }
+
     /**
      * How many bytes this process may still write to the file system that holds a directory. Java's {@code FileStore} says
      * the same, but not in a chroot, where the list of mounts is missing.

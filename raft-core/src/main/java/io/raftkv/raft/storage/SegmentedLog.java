@@ -16,6 +16,7 @@ import java.util.List;
  * <p>Used by one thread. After a method has thrown an {@link IOException}, the log must not be used again.
  */
 final class SegmentedLog implements AutoCloseable {
+    private static final long LEAST_SEGMENT_BYTES = 64 << 10;
     private static final int READ_CHUNK_BYTES = 1 << 20;
     private static final long LEAST_BYTES_FREED = 4 << 20;
 
@@ -79,7 +80,7 @@ final class SegmentedLog implements AutoCloseable {
                             + " bytes of payload, more than the limit of " + Frame.MAX_PAYLOAD_BYTES);
         }
         int frameBytes = Frame.sizeOf(entry);
-        if (!segments.last().hasRoomFor(frameBytes, options)) {
+        if (!segments.last().hasRoomFor(frameBytes, options) || mustEndSegmentEarly()) {
             beginNextSegment();
         }
         if (!staged.hasRoomFor(entry)) {
@@ -92,6 +93,12 @@ final class SegmentedLog implements AutoCloseable {
         if (entry.type() == EntryType.CONFIGURATION) {
             summary.noteConfiguration(entry.payload());
         }
+    }
+
+    /** Only a finished segment can be deleted, and the unfinished ones of many logs would not fit into the reserve. */
+    private boolean mustEndSegmentEarly() {
+        return segments.last().end() >= Math.max(LEAST_SEGMENT_BYTES, options.segmentBytes() / 32)
+                && freeSpace.isInReserve();
     }
 
     /** Returns when all entries survive a power loss. Also takes a step of repacking, and one of freeing. */

@@ -58,6 +58,11 @@ record Subdirectory(Disk parent, String name, Supplier<AutoCloseable> locking) i
     }
 
     @Override
+    public long claimedBytes() throws IOException {
+        return parent.claimedBytes();
+    }
+
+    @Override
     public String describe() {
         return parent.describe() + "/" + name;
     }

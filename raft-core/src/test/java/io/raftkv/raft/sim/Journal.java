@@ -34,6 +34,8 @@ final class Journal implements StateMachine<Long> {
 
     boolean isReceiving;
 
+    int openSnapshots;
+
     /** Runs before a snapshot is taken or received, and may throw. */
     Runnable beforeSnapshot = () -> {};
 
@@ -88,6 +90,7 @@ final class Journal implements StateMachine<Long> {
         byte[] bytes = encode(commands);
         var manifest = new SnapshotManifest(
                 appliedIndex() + 1, appliedIndex(), List.of(new SnapshotFile("journal", bytes.length)));
+        openSnapshots++;
         return new Snapshot() {
             @Override
             public SnapshotManifest manifest() {
@@ -100,7 +103,9 @@ final class Journal implements StateMachine<Long> {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                openSnapshots--;
+            }
         };
     }
 

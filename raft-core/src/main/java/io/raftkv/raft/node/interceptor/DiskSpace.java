@@ -89,7 +89,7 @@ public final class DiskSpace {
     }
 
     private boolean canUseReserve() {
-        return space.hasRoomFor(neededBytes, reserveBytes / 4 * 3);
+        return space.hasRoomToFreeSpace(neededBytes);
     }
 
     private boolean takes(AppendEntries request) {

@@ -37,7 +37,7 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
         write(effects, now);
         sendSnapshots(effects, now);
         parts.requests.carryOut(effects, now);
-        apply(effects);
+        apply(effects, now);
         if (parts.storesState && parts.compaction.isTimeToCheckPressure(now)) {
             parts.snapshots.checkPressure(parts.compaction.logBytes());
         }
@@ -65,11 +65,13 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
         }
     }
 
-    private void apply(Effects effects) {
+    private void apply(Effects effects, long now) {
         commitIndex = Math.max(commitIndex, effects.commitIndex());
         parts.interceptors.beforeApplying(parts.unfinishedWrites.lastIndexNotCovered());
         parts.applyQueue.handOver(Math.min(commitIndex, parts.unfinishedWrites.lastIndexNotCovered()), parts.requests);
-        if (!persisting && parts.applyQueue.isTimeToPersist(parts.config.persistEvery())) {
+        if (!persisting
+                && (parts.applyQueue.isTimeToPersist(parts.config.persistEvery())
+                        || (!parts.storesState && parts.compaction.isTimeToShorten(now)))) {
             persisting = true;
             var unused = parts.snapshots.persist();
         }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides how much of the log is kept for followers after the state machine has made its state durable (P 7). Entries
  * that a follower still needs to catch up after a snapshot are kept until the log takes too much disk space. On a full disk
- * none are kept, and followers that lag behind receive a snapshot.
+ * they are kept only briefly, and followers that still lag behind then receive a snapshot.
  */
 final class LogCompaction {
 
@@ -22,6 +22,12 @@ final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.LogCompaction");
 
     private static final long CHECK_WHILE_FULL_NANOS = 1_000_000_000;
+
+    /** Applying a backlog of entries needs the space that they take in the log. */
+    private static final long PERSIST_WHILE_FULL_NANOS = 100_000_000;
+
+    /** Writes are refused meanwhile, so a follower that keeps up gets the last entries. Its disk may have no room for a snapshot. */
+    private static final long KEPT_WHILE_FULL_NANOS = 2_000_000_000;
 
     private final RaftNodeConfig config;
     private final Raft raft;
@@ -33,6 +39,9 @@ final class LogCompaction {
     private long checkedBytes;
 
     private long checkWhileFullAt = Long.MIN_VALUE;
+    private long persistWhileFullAt = Long.MIN_VALUE;
+    private long hadSpaceAt;
+    private boolean keepsLastEntries;
 
     LogCompaction(RaftNodeConfig config, Raft raft, RaftStorage storage, DiskSpace space, Consumer<Input> step) {
         this.config = config;
@@ -60,12 +69,35 @@ final class LogCompaction {
         return isTime;
     }
 
+    /** Whether a state machine that stores its own state must persist it, so that a full disk gets the log's finished segments back. */
+    boolean isTimeToShorten(long now) {
+        if (space.hasSpace()) {
+            hadSpaceAt = now;
+            return false;
+        }
+        keepsLastEntries = now - hadSpaceAt < KEPT_WHILE_FULL_NANOS;
+        boolean isTime = now >= persistWhileFullAt && storage.logSize().segments() > 1;
+        if (isTime) {
+            persistWhileFullAt = now + PERSIST_WHILE_FULL_NANOS;
+        }
+        return isTime;
+    }
+
     /** The last entry that no follower needs, of those that keep up or are catching up after a snapshot. */
     private long replicatedIndex() {
         return raft.progress().stream()
                 .filter(peer -> peer.state() == PeerProgress.State.REPLICATE)
                 .mapToLong(PeerProgress::matchIndex)
                 .reduce(raft.neededFrom() - 1, Math::min);
+    }
+
+    /** The last entry that all followers have, except those that are silent or need a snapshot anyway. */
+    private long receivedIndex() {
+        return raft.progress().stream()
+                .filter(peer -> peer.state() != PeerProgress.State.SNAPSHOT
+                        && peer.lastContactNanos() >= hadSpaceAt - KEPT_WHILE_FULL_NANOS)
+                .mapToLong(PeerProgress::matchIndex)
+                .reduce(Long.MAX_VALUE, Math::min);
     }
 
     /**
@@ -80,7 +112,9 @@ final class LogCompaction {
         long maxBytes = config.snapshots().maxHeldLogBytes();
         var followers =
                 !space.hasSpace() ? Followers.KEEP_NOTHING : bytes <= maxBytes ? Followers.HOLD : Followers.LET_GO;
-        step.accept(new Input.StatePersisted(persistedIndex, followers));
+        boolean isBriefly = followers == Followers.KEEP_NOTHING && keepsLastEntries;
+        step.accept(new Input.StatePersisted(
+                isBriefly ? Math.min(persistedIndex, receivedIndex()) : persistedIndex, followers));
         if (retainsLeast) {
             step.accept(new Input.StatePersisted(Math.min(persistedIndex, replicatedIndex()), Followers.KEEP_NOTHING));
         }

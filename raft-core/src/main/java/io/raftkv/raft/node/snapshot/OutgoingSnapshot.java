@@ -91,6 +91,11 @@ final class OutgoingSnapshot {
         return state == State.COMPLETE || state == State.GIVEN_UP;
     }
 
+    /** If so, the snapshot's data is not read again. */
+    boolean isDeclined() {
+        return state == State.DECLINED;
+    }
+
     boolean isComplete() {
         return state == State.COMPLETE;
     }

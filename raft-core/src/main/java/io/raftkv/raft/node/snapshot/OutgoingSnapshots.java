@@ -40,6 +40,8 @@ final class OutgoingSnapshots {
     /** How long an unused snapshot is kept, as a multiple of {@code giveUpAfter}. */
     private static final long KEPT_FOR = 6;
 
+    private static final long CHECK_DISK_NANOS = 1_000_000_000;
+
     /** A longer time might overflow a deadline. */
     private static final long YEAR_NANOS = Duration.ofDays(365).toNanos();
 
@@ -191,7 +193,7 @@ final class OutgoingSnapshots {
             open.add(snapshot);
             taken = snapshot;
         }
-        takenUsedAt = now;
+        takenUsedAt = clock.getAsLong(); // taking it may have lasted
         return snapshot;
     }
 
@@ -268,6 +270,9 @@ final class OutgoingSnapshots {
             }
         }
         open.removeIf(this::closeIfUnused);
+        if (taken != null && !isBeingSent(taken) && !(stateMachine instanceof StoredStateMachine<?>)) {
+            next = Math.min(next, releaseIfDiskIsFull(now));
+        }
         if (taken != null && outgoing.isEmpty()) {
             long closeAt = takenUsedAt + keptNanos(config);
             if (now >= closeAt) {
@@ -277,6 +282,25 @@ final class OutgoingSnapshots {
             }
         }
         return next;
+    }
+
+    /**
+     * A snapshot may keep the very files that a state machine has replaced to free space. One that has been declined or is no longer
+     * needed is therefore given up on a nearly full disk. Returns when to call it again, in nanoseconds.
+     */
+    private long releaseIfDiskIsFull(long now) {
+        if (now - takenUsedAt < CHECK_DISK_NANOS || !space.isNearReserve()) {
+            return now + CHECK_DISK_NANOS;
+        }
+        retireTaken();
+        isPostponed = true;
+        retryAt = now + Math.max(config.giveUpAfter().toNanos(), PAUSE_PER_ATTEMPT * takingNanos);
+        return LoopBody.WHEN_WOKEN;
+    }
+
+    private boolean isBeingSent(Snapshot snapshot) {
+        return outgoing.values().stream()
+                .anyMatch(transfer -> transfer.snapshot().equals(snapshot) && !transfer.isDeclined());
     }
 
     private void reportEnd(OutgoingSnapshot transfer) {
@@ -315,8 +339,7 @@ final class OutgoingSnapshots {
     }
 
     private boolean closeIfUnused(Snapshot snapshot) {
-        if (snapshot.equals(taken)
-                || outgoing.values().stream().map(OutgoingSnapshot::snapshot).anyMatch(snapshot::equals)) {
+        if (snapshot.equals(taken) || isBeingSent(snapshot)) {
             return false;
         }
         snapshot.close();
