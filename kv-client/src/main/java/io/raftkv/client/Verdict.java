@@ -35,6 +35,9 @@ public enum Verdict {
             Map.entry("etcdserver: too many watches on this member; use another one", REFUSED),
             Map.entry("etcdserver: too many watches on this connection; cancel some, or open another one", REFUSED),
             Map.entry("raft-kv: too many unanswered writes in this session; wait for some of the answers", REFUSED),
+            Map.entry(
+                    "etcdserver: the disk is too full for this deletion; compact the history, then delete smaller ranges",
+                    REFUSED),
             Map.entry("election: not leader", REFUSED),
             Map.entry("election: no leader", REFUSED),
             Map.entry("\"leader\" field must be provided", REFUSED));

@@ -3,7 +3,6 @@ package io.raftkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -13,34 +12,31 @@ import io.grpc.StatusRuntimeException;
 import io.raftkv.client.Delete;
 import io.raftkv.client.Get;
 import io.raftkv.client.KeyRange;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.Op;
 import io.raftkv.client.Put;
+import io.raftkv.client.Txn;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
-import io.raftkv.raft.snapshot.SnapshotFile;
-import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.config.ClusterStart;
-import io.raftkv.server.store.OrderedStore;
-import io.raftkv.server.store.Space;
-import io.raftkv.server.store.rocksdb.SharedRocks;
+import io.raftkv.server.members.DataParts;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FullDiskTest {
 
     private static final long MIB = 1 << 20;
-    private static final long DISK_BYTES = 160 * MIB;
+    private static final long DISK_MIB = 160;
     private static final int VALUE_BYTES = 1 << 20;
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
@@ -65,24 +61,17 @@ class FullDiskTest {
 
     private final SplittableRandom random = new SplittableRandom(1);
 
-    @BeforeEach
-    void mountSmallDisk() throws Exception {
-        boolean mounted = System.getProperty("user.name").equals("root")
-                && run("mount", "-t", "tmpfs", "-o", "size=" + DISK_BYTES, "raft-kv-test", directory.toString()) == 0;
-        assumeTrue(mounted, "a small disk takes root on Linux");
-    }
+    @AutoClose
+    SmallDisk disk;
 
-    @AfterEach
-    void unmount() throws Exception {
-        if (Files.getFileStore(directory).name().equals("raft-kv-test")) {
-            assertThat(run("umount", directory.toString())).isZero();
-        }
+    @BeforeEach
+    void mountSmallDisk() {
+        disk = SmallDisk.mount(directory, DISK_MIB);
     }
 
     @Test
     void keyspaceFreesItsSpaceBesideANeighborThatIsLargerThanTheFreeSpace() throws Exception {
-        assertThat(run("mount", "-o", "remount,size=" + 4 * DISK_BYTES, directory.toString()))
-                .isZero();
+        disk.resize(4 * DISK_MIB);
         try (var cluster = new TestServers(directory, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add small --replicas=1").ok();
@@ -98,13 +87,13 @@ class FullDiskTest {
                             }
                         })
                         .hasMessageContaining("space exceeded");
-                long before = free();
+                long before = disk.free();
 
                 long revision = small.delete(Delete.of(KeyRange.all())).header().revision();
                 cluster.kvctl(1, "--keyspace=small compaction --physical " + revision)
                         .ok();
 
-                assertThat(free()).isGreaterThan(before + 30);
+                assertThat(disk.free()).isGreaterThan(before + 30);
                 await().ignoreExceptions().until(() -> large.put("after", "") != null);
             }
         }
@@ -142,8 +131,7 @@ class FullDiskTest {
     @ParameterizedTest
     @ValueSource(strings = {"default", "events"})
     void clientsCanMakeRoomWhenOnlyTheLeaderHasAny(String keyspace, @TempDir Path large) throws Exception {
-        assertThat(run("mount", "-o", "remount,size=" + 3 * DISK_BYTES, directory.toString()))
-                .isZero();
+        disk.resize(3 * DISK_MIB);
         try (var cluster = new TestServers(directory, 3)) {
             Files.createSymbolicLink(cluster.data(1), large);
             cluster.start(1, 2, 3);
@@ -151,7 +139,7 @@ class FullDiskTest {
             try (var client = cluster.client(1, keyspace)) {
                 client.put("small", "value");
                 var filler = directory.resolve("filler");
-                Files.write(filler, new byte[(int) ((free() - 40) * MIB)]);
+                Files.write(filler, new byte[(int) ((disk.free() - 40) * MIB)]);
                 await().untilAsserted(() ->
                         assertThatThrownBy(() -> client.put("small", "value")).hasMessageContaining("space exceeded"));
 
@@ -165,129 +153,109 @@ class FullDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"default", "events"})
-    void compactionThatCannotFreeItsSpaceSaysThatItHasHappened(String keyspace) throws Exception {
-        assertThat(run("mount", "-o", "remount,size=" + 3 * DISK_BYTES, directory.toString()))
-                .isZero();
+    void evenACompactionThatIsNotPhysicalBringsPutsBackBesideLiveDataThatWouldNotFitAgain(String keyspace)
+            throws Exception {
+        disk.resize(2 * DISK_MIB);
         try (var cluster = new TestServers(directory, 1)) {
             cluster.start(1);
             cluster.kvctl(1, "keyspace add events --replicas=1").ok();
             try (var client = cluster.client(1, keyspace)) {
                 var value = new byte[VALUE_BYTES];
-                // More than half of the disk, so no copy fits. Puts are refused at times, until the log is shortened.
-                for (int i = 0; i < 260; i++) {
+                for (int i = 0; disk.used() - logMib(cluster) < 2 * DISK_MIB - 90; i++) {
                     random.nextBytes(value);
-                    var put = Put.of(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(value));
+                    var put = Put.of(
+                            ByteString.copyFromUtf8("k" + (i < 150 ? i : random.nextInt(150))),
+                            ByteString.copyFrom(value));
+                    // Puts are refused at times, until the log is shortened.
                     await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> client.put(put) != null);
                 }
-                long revision = client.get(Get.of("k0")).header().revision();
+                disk.resize(2 * DISK_MIB - 45);
+                await().untilAsserted(() ->
+                        assertThatThrownBy(() -> client.put("k", "")).hasMessageContaining("space exceeded"));
 
-                assertThat(cluster.kvctl(1, "--keyspace=" + keyspace + " compaction --physical " + revision)
-                                .text())
-                        .contains("has happened", "too full", "defrag")
-                        .doesNotContain("outcome unknown", "space exceeded");
-                assertThatThrownBy(() -> client.compact(revision)).hasMessageContaining("has been compacted");
+                client.compact(client.get(Get.of("k0")).header().revision());
+
+                await().ignoreExceptions().until(() -> disk.free() > 90 && client.put("after", "") != null);
             }
+        }
+    }
+
+    private static long logMib(TestServers cluster) throws IOException {
+        return (DataParts.sizeOf(cluster.data(1).resolve("raft"), any -> true)
+                        + DataParts.sizeOf(cluster.data(1).resolve("keyspaces/raft"), any -> true))
+                / MIB;
+    }
+
+    /** With short values, the tombstones of a deletion and of its compaction are as large as the data. */
+    @Test
+    void deletionThatWouldTakeTheSpaceOfItsCompactionIsRefusedButSmallerOnesFreeEverything() throws Exception {
+        disk.resize(4 * DISK_MIB);
+        try (var cluster = new TestServers(directory, 1);
+                var client = cluster.client(1, "default")) {
+            cluster.startWith(1, "--max-txn-ops=5000");
+            for (int part = 0; part < 8; part++) {
+                putShortValues(client, part + "/", 20_000, 0);
+            }
+            cluster.kvctl(1, "defrag --command-timeout=5m").ok();
+            long before = storeMib(cluster);
+            leaveAfterShorteningTheLog(cluster, 40);
+
+            assertThatThrownBy(() -> client.delete(Delete.of(KeyRange.all())))
+                    .hasMessageContaining("too full for this deletion");
+
+            for (int part = 0; part < 8; part++) {
+                String output = cluster.kvctl(1, "del --prefix -w json --command-timeout=5m " + part + "/")
+                        .ok();
+                cluster.kvctl(
+                                1,
+                                "compaction --physical --command-timeout=5m "
+                                        + output.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"))
+                        .ok();
+            }
+            assertThat(storeMib(cluster)).isLessThan(before / 4);
         }
     }
 
     @Test
-    void mergeLeavesAsMuchSpaceAsItTakesForWritesThatArriveMeanwhile() throws Exception {
-        try (var rocks = SharedRocks.open(directory.resolve("store"));
-                var store = rocks.store(1)) {
-            writeTwelveValuesToSixKeys(store);
-            // The merge counts as 12 MiB, and frees 6 of them. No merge may use the last 96 MiB.
-            var filler = Files.write(directory.resolve("filler"), new byte[(int) ((free() - 96 - 18) * MIB)]);
+    void putsLeaveRoomForTheEndOfTheLeases() throws Exception {
+        disk.resize(4 * DISK_MIB);
+        try (var cluster = new TestServers(directory, 1);
+                var client = cluster.client(1, "default")) {
+            cluster.startWith(1, "--max-txn-ops=5000");
+            var lease = client.leases().grant(Duration.ofHours(1));
+            putShortValues(client, "k", 120_000, lease.id());
+            leaveAfterShorteningTheLog(cluster, 80);
 
-            rocks.followFreeSpace();
-            store.reclaim(Space.KEYS, new byte[] {9});
-            assertThat(store.sizeInBytes()).isGreaterThan(12 * MIB);
+            assertThatThrownBy(() -> client.put("k", "")).hasMessageContaining("space exceeded");
 
-            Files.delete(filler);
-            rocks.followFreeSpace();
-            store.reclaim(Space.KEYS, new byte[] {9});
-            assertThat(store.sizeInBytes()).isLessThan(7 * MIB);
+            cluster.kvctl(1, "lease revoke --command-timeout=5m " + Long.toHexString(lease.id()))
+                    .ok();
+            assertThat(client.get(Get.of(KeyRange.all())).count()).isZero();
         }
     }
 
-    /** After a failure of the shared store, damage to one replica stops the whole server. */
-    @Test
-    void postponedMergeIsNoFailureOfTheStoreButAFlushThatDoesNotFitIs() throws Exception {
-        try (var rocks = SharedRocks.open(directory.resolve("store"));
-                var store = rocks.store(1)) {
-            writeTwelveValuesToSixKeys(store);
-            Files.write(directory.resolve("filler"), new byte[(int) ((free() - 2) * MIB)]);
-            rocks.followFreeSpace();
-
-            // RocksDB counts a refusal only after it has answered, but before it considers the next merge.
-            store.reclaim(Space.KEYS, new byte[] {9});
-            store.reclaim(Space.KEYS, new byte[] {9});
-            assertThat(rocks.hasFailed()).isFalse();
-
-            assertThatThrownBy(() -> writeTwelveValuesToSixKeys(store)).hasMessageContaining("No space left");
-            assertThat(rocks.hasFailed()).isTrue();
-            assertThatThrownBy(rocks::close).isInstanceOf(StorageException.class);
+    /** The keys have 100 bytes that cannot be compressed. */
+    private void putShortValues(KvClient client, String prefix, int count, long lease) {
+        var suffix = new byte[100];
+        for (int from = 0; from < count; from += 5_000) {
+            var puts = new ArrayList<Op>();
+            for (int i = 0; i < 5_000; i++) {
+                random.nextBytes(suffix);
+                puts.add(Put.of(ByteString.copyFromUtf8(prefix).concat(ByteString.copyFrom(suffix)), ByteString.EMPTY)
+                        .lease(lease));
+            }
+            client.txn(new Txn(List.of(), puts, List.of()));
         }
     }
 
-    /** Leaves two files of 6 MiB each. */
-    private void writeTwelveValuesToSixKeys(OrderedStore store) {
-        var value = new byte[VALUE_BYTES];
-        for (int file = 0; file < 2; file++) {
-            try (var transaction = store.begin()) {
-                for (byte key = 0; key < 6; key++) {
-                    random.nextBytes(value);
-                    transaction.put(Space.KEYS, new byte[] {key}, value);
-                }
-                transaction.commit();
-            }
-            store.flush();
-        }
+    private void leaveAfterShorteningTheLog(TestServers cluster, long mib) throws IOException {
+        disk.leave(40);
+        await().ignoreExceptions().until(() -> cluster.kvctl(1, "del absent").code() == 0 && logMib(cluster) < 2);
+        disk.leave(mib);
     }
 
-    @Test
-    void snapshotOfAKeyspaceThatDoesNotFitIsPostponed() throws Exception {
-        try (var rocks = SharedRocks.open(directory.resolve("store"));
-                var store = rocks.store(1)) {
-            var value = new byte[VALUE_BYTES];
-            for (byte key = 0; key < 50; key++) {
-                random.nextBytes(value);
-                try (var transaction = store.begin()) {
-                    transaction.put(Space.KEYS, new byte[] {key}, value);
-                    transaction.commit();
-                }
-            }
-            store.flush();
-            long before = free();
-            assertThatThrownBy(() -> store.snapshot(1, view -> 1)).isInstanceOf(StorageException.NoSpace.class);
-            assertThat(free()).isGreaterThanOrEqualTo(before - 1);
-
-            assertThat(run("mount", "-o", "remount,size=" + 2 * DISK_BYTES, directory.toString()))
-                    .isZero();
-            try (var snapshot = store.snapshot(1, view -> 1)) {
-                assertThat(snapshot.manifest().totalBytes()).isGreaterThan(50 * MIB);
-            }
-        }
-    }
-
-    @Test
-    void keyspacesReceiveOnlyTheSnapshotsThatTheyCanAllInstall() throws Exception {
-        var manifest = new SnapshotManifest(1, 1, List.of(new SnapshotFile("contents-1.gz", 30 * MIB)));
-        try (var rocks = SharedRocks.open(directory.resolve("store"));
-                var first = rocks.store(1);
-                var second = rocks.store(2)) {
-            try (var receiver = first.receive(manifest)) {
-                assertThat(receiver.offset()).isZero();
-                assertThatThrownBy(() -> second.receive(manifest))
-                        .isInstanceOf(StorageException.NoSpace.class)
-                        .hasMessageContainingAll("needs 98 MiB", "other keyspaces need 90 MiB");
-            }
-            try (var receiver = second.receive(manifest)) {
-                receiver.write(ByteBuffer.allocate(VALUE_BYTES));
-                Files.write(directory.resolve("other"), new byte[70 * VALUE_BYTES]);
-                assertThatThrownBy(() -> receiver.write(ByteBuffer.allocate(1)))
-                        .isInstanceOf(StorageException.NoSpace.class);
-            }
-        }
+    private static long storeMib(TestServers cluster) throws IOException {
+        return DataParts.sizeOf(cluster.data(1).resolve("store"), any -> true) / MIB;
     }
 
     /** With {@code --wal-dir}, because the log's own disk then says nothing about the store's. */
@@ -297,8 +265,7 @@ class FullDiskTest {
                 .filter(line -> line.startsWith("$ kvctl "))
                 .map(line -> line.replaceAll("^\\$ kvctl | \\| grep .*", ""))
                 .toList();
-        assertThat(run("mount", "-o", "remount,size=" + 2 * DISK_BYTES, directory.toString()))
-                .isZero();
+        disk.resize(2 * DISK_MIB);
         try (var cluster = new TestServers(directory, 1);
                 var client = cluster.client(1, "default")) {
             cluster.startWith(1, "--wal-dir=" + large);
@@ -318,7 +285,7 @@ class FullDiskTest {
             }
 
             await().ignoreExceptions().until(() -> client.put("after", "") != null);
-            assertThat(free()).isGreaterThan(DISK_BYTES / MIB);
+            assertThat(disk.free()).isGreaterThan(DISK_MIB);
         }
     }
 
@@ -343,14 +310,14 @@ class FullDiskTest {
             var deleted = client.deleteRange(
                     DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build());
             assertThat(deleted.getDeleted()).isEqualTo(keys.size());
-            long before = free();
+            long before = disk.free();
             var compaction = CompactionRequest.newBuilder()
                     .setRevision(deleted.getHeader().getRevision())
                     .setPhysical(true)
                     .build();
-            long least = leastFreeDuring(() -> client.compact(compaction));
+            long least = disk.leastFreeDuring(() -> client.compact(compaction));
             assertThat(least).as("MiB left for the log during compact").isGreaterThan(before / 2);
-            assertThat(free() - before).as("MiB made free by compact").isGreaterThan(30);
+            assertThat(disk.free() - before).as("MiB made free by compact").isGreaterThan(30);
 
             await().untilAsserted(() -> assertThat(health(place)).contains("\"health\":\"true\""));
             put(client, "after");
@@ -392,33 +359,11 @@ class FullDiskTest {
         return true;
     }
 
-    private long free() throws Exception {
-        return Files.getFileStore(directory).getUsableSpace() / MIB;
-    }
-
-    private long leastFreeDuring(Runnable action) throws Exception {
-        var running = CompletableFuture.runAsync(action);
-        long least = free();
-        while (!running.isDone()) {
-            least = Math.min(least, free());
-        }
-        running.get();
-        return least;
-    }
-
     private static String health(TestServers.Place place) throws Exception {
         try (var http = HttpClient.newHttpClient()) {
             var request = HttpRequest.newBuilder(URI.create(place.clientUrl() + "/health"));
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString())
                     .body();
         }
-    }
-
-    private static int run(String... command) throws Exception {
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .waitFor();
     }
 }

@@ -49,17 +49,6 @@ final class RandomFileBugs {
                             "io.raftkv.client.Watcher",
                             "if (next == 0) {",
                             "if (watch.startRevision() == 0) {")),
-            // With several keyspaces on a full disk, the same node persists each time. The others keep their logs and
-            // writes stay refused.
-            Mutant.of(
-                    "only the first node short of disk is asked to shorten its log",
-                    Trial.DRAWN,
-                    1,
-                    new Replacement(
-                            "kv-server",
-                            "io.raftkv.server.maintenance.FreeSpaceWatch",
-                            "node.persist();",
-                            "node.persist();\n                    break;")),
             // Any with-method after withPriority, including the node's own at start, drops the priority. A low-priority
             // server wins elections as often as others.
             Mutant.of(

@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.raftkv.KeyspacePlan;
 import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.api.admission.Responses;
@@ -164,13 +165,15 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
     private void receive(RestoreKeyspaceRequest first, Path file)
             throws StatusException, IOException, InterruptedException {
         long missing = first.getBytes();
-        try (var output = Files.newOutputStream(file)) {
+        try (var space = DiskBudget.of(file).reserve("the snapshot", missing);
+                var output = Files.newOutputStream(file)) {
             for (var part = first; part != null; part = next()) {
                 missing -= part.getBlob().size();
                 if (missing < 0) {
                     break;
                 }
                 part.getBlob().writeTo(output);
+                space.set(missing);
                 call.request(1);
             }
         }

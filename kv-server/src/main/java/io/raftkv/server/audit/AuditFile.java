@@ -85,7 +85,7 @@ final class AuditFile implements AutoCloseable {
     /**
      * Starts the thread.
      *
-     * @param freeBytes see {@link AuditSpace#beside}
+     * @param freeBytes see {@link AuditLog#spaceBeside}
      * @param gap the line that stands for a number of lost ones
      * @throws StartRefusedException if the file cannot be written
      */

@@ -6,10 +6,14 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.raft.storage.DiskBudget;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.server.config.AuditSettings;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.state.TxnRoute;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -68,10 +72,27 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /**
+     * Measures the bytes above the reserve of the data directory's disk, which are negative within it; or {@link Long#MAX_VALUE} if the
+     * log is elsewhere.
+     */
+    public static LongSupplier spaceBeside(Path dataDir, AuditSettings settings) {
+        return () -> {
+            try {
+                var budget = DiskBudget.of(dataDir);
+                return settings.isStandardOutput() || !budget.isSharedWith(DiskBudget.of(settings.path()))
+                        ? Long.MAX_VALUE
+                        : budget.bytesForNewData() - StorageOptions.DEFAULTS.reserveBytes();
+            } catch (StorageException unknown) { // better to try the write than to lose the line
+                return Long.MAX_VALUE;
+            }
+        };
+    }
+
+    /**
      * Opens the log, and continues an existing file.
      *
      * @param methods the names of all methods of the server
-     * @param freeBytes the bytes that may be written; see {@link AuditSpace#beside}
+     * @param freeBytes the bytes that may be written; see {@link #spaceBeside}
      * @throws StartRefusedException if the file cannot be written, or the settings name an unknown method
      */
     public static AuditLog open(

@@ -22,8 +22,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Keeps requests for many keys from harming the others. A write is atomic, so every member holds all of it in memory at once. A
- * write that would not fit is refused before it enters the log, so members with different limits apply the same entries. The
- * manual's page on limits has the measurements. Thread-safe.
+ * write that would not fit is refused before it enters the log, so members with different limits apply the same entries. So is
+ * a deletion that would take the disk space which its compaction needs. The manual's page on limits has the measurements. Thread-safe.
  */
 public final class LargeRequests {
     /** For the JVM itself and the store's cache. */
@@ -41,6 +41,9 @@ public final class LargeRequests {
     /** Shorter keys are accepted even if the resident keys are at their limit, because they add at most a 500th of their size. */
     private static final int HUGE_KEY_BYTES = 16 << 10;
 
+    /** Deletions of this size are accepted between two compactions even without spare disk space, or none could be freed. */
+    private static final long LEAST_DELETED_BYTES = 2L << 20;
+
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private final Executor scans;
@@ -48,6 +51,11 @@ public final class LargeRequests {
 
     /** For each lease, the {@link KeyWeight} of the puts that have no outcome yet. */
     private final Map<Long, Long> pending = new ConcurrentHashMap<>();
+
+    /** How much of {@link #LEAST_DELETED_BYTES} was used since the compaction at a revision. */
+    private long deletedBytes;
+
+    private long deletedSince;
 
     /** @param maxBytes the memory for one request, or for the end of one lease */
     public LargeRequests(Executor scans, long maxBytes) {
@@ -94,14 +102,16 @@ public final class LargeRequests {
             return true;
         }
         for (List<RequestOp> branch : branches(request)) {
-            if (!copiedKeys(branch).isEmpty() || (!deletedRanges(branch).isEmpty() && !allowsAny(branch, store))) {
+            if (!copiedKeys(branch).isEmpty()
+                    || (!deletedRanges(branch).isEmpty() && !allowsAny(branch, store))
+                    || !hasDiskSpaceForAny(branch, store)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Why a write would need too much memory, by what this member has applied. Reads the store. */
+    /** Why a write would need too much memory or disk space, by what this member has applied. Reads the store. */
     Optional<KvError> refusal(InternalRequest request, MvccStore store) throws KvException {
         boolean putsHugeKey = puts(request).stream().anyMatch(LargeRequests::isHuge);
         var memory = putsHugeKey || hasLongKeys(store) ? store.keys().memory() : KeyMemory.NONE;
@@ -122,8 +132,40 @@ public final class LargeRequests {
             if (!fits(deleted, copied + responseBytes(branch, copied + deleted), memory)) {
                 return Optional.of(KvError.DELETION_TOO_LARGE);
             }
+            if (!hasDiskSpaceForAny(branch, store)
+                    && !takeDiskSpace(deleted + store.keys().weigh(deletedKeys(branch), maxBytes), store)) {
+                return Optional.of(KvError.NO_SPACE_FOR_DELETION);
+            }
         }
         return Optional.empty();
+    }
+
+    /** Whether the deletions are known to leave room for a compaction, whichever keys exist. Does not block. */
+    private static boolean hasDiskSpaceForAny(List<RequestOp> branch, MvccStore store) {
+        long spareBytes = store.spareBytes();
+        if (spareBytes == Long.MAX_VALUE) {
+            return true;
+        }
+        long keys = deletedRanges(branch).isEmpty() ? deletedKeys(branch).size() : store.keyCount();
+        int keyBytes = store.keys().maxKeyBytes();
+        return keys == 0 || keys <= spareBytes / KeyWeight.diskBytes(KeyWeight.atMost(keyBytes), keyBytes);
+    }
+
+    private synchronized boolean takeDiskSpace(long weight, MvccStore store) {
+        long bytes = KeyWeight.diskBytes(weight, store.keys().maxKeyBytes());
+        if (bytes <= Math.max(0, store.spareBytes())) {
+            return true;
+        }
+        var state = store.state();
+        if (state.compactedRevision() != deletedSince || state.compactedRevision() == state.revision()) {
+            deletedSince = state.compactedRevision();
+            deletedBytes = 0;
+        }
+        if (deletedBytes + bytes > LEAST_DELETED_BYTES) {
+            return false;
+        }
+        deletedBytes += bytes;
+        return true;
     }
 
     /** Whether keys of this {@link KeyWeight} can be deleted. Their index is no larger than they are, or than that of all keys. */
@@ -204,6 +246,17 @@ public final class LargeRequests {
             }
         }
         return ranges;
+    }
+
+    private static List<Interval> deletedKeys(List<RequestOp> branch) {
+        var keys = new ArrayList<Interval>();
+        for (RequestOp operation : branch) {
+            var deletion = operation.getRequestDeleteRange();
+            if (!deletion.getKey().isEmpty() && deletion.getRangeEnd().isEmpty()) {
+                keys.add(new Interval(deletion.getKey(), ByteString.EMPTY));
+            }
+        }
+        return keys;
     }
 
     private static List<PutRequest> puts(InternalRequest request) {

@@ -18,7 +18,6 @@ import io.raftkv.server.config.Url;
 import io.raftkv.server.kv.LargeRequests;
 import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.maintenance.DiskUse;
-import io.raftkv.server.maintenance.FreeSpaceWatch;
 import io.raftkv.server.maintenance.InitialCorruptCheck;
 import io.raftkv.server.maintenance.PeerHashSurvey;
 import io.raftkv.server.members.Admission;
@@ -44,7 +43,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -111,6 +109,7 @@ public final class FirstMember {
         rocks.watchForDamage(new DamageListener(
                 () -> Stream.ofNullable(started.get()).anyMatch(ThisMachine::isReplaceable),
                 damage::completeExceptionally));
+        ThisMachine.followFreeSpace(rocks::followFreeSpace, parts);
         var store = new MvccStore(rocks, settings.store());
         parts.add(store.compaction());
 
@@ -131,7 +130,6 @@ public final class FirstMember {
         bootstrap.started(identity);
 
         var opened = Replica.open(settings, resources, node, store);
-        parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, List.of(node)));
         ThisMachine.flushRegularly(rocks::flushIfSpaceAllows, parts);
         new DiskUse(config.dataDir())
                 .register(resources.registry(), store, config.maintenance().quotaBytes());

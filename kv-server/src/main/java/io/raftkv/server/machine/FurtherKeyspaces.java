@@ -207,8 +207,7 @@ public final class FurtherKeyspaces {
         running.remove(replica);
     }
 
-    private RaftNode<?> open(
-            Launch launch, Environment hosted, Scheduler checks, OrderedStore data, Runnable onWrite, Lifecycle parts) {
+    private RaftNode<?> open(Launch launch, Environment hosted, Scheduler checks, OrderedStore data, Lifecycle parts) {
         var config = machine.config();
         var name = launch.keyspace().name();
         var settings = first.replica()
@@ -219,7 +218,6 @@ public final class FurtherKeyspaces {
         var resources = resources(settings, hosted, checks, parts);
         var store = new MvccStore(data, settings.store());
         parts.add(store.compaction());
-        store.onWrite(onWrite);
         var replica =
                 Replica.open(settings, resources, ThisMachine.startNode(settings, resources, hosted, store), store);
         parts.add(machine.discovery()

@@ -6,8 +6,8 @@ import io.raftkv.raft.host.RaftHost;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.Scheduler;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.MarkerFile;
-import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.backup.restore.StoreRestore;
@@ -15,11 +15,9 @@ import io.raftkv.server.config.KeyspaceInLog;
 import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.keyspace.LocalReplicas;
 import io.raftkv.server.keyspace.NamedEnvironment;
-import io.raftkv.server.lifecycle.AfterWrites;
 import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.lifecycle.SharedScheduler;
 import io.raftkv.server.maintenance.DiskUse;
-import io.raftkv.server.maintenance.FreeSpaceWatch;
 import io.raftkv.server.members.FormerData;
 import io.raftkv.server.members.WalDirectory;
 import io.raftkv.server.store.OrderedStore;
@@ -29,7 +27,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -54,12 +51,6 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
 
-    /** Covers the regular flush after a write, and the merging of files that it may begin. */
-    private static final Duration FREE_SPACE_WINDOW = Duration.ofSeconds(90);
-
-    /** A full disk refuses writes, so they cannot be the only occasion to check it. */
-    private static final Duration FREE_SPACE_AT_REST = Duration.ofSeconds(10);
-
     private static final int CLOSING_THREADS = 64;
 
     /** Starts the parts of a replica. */
@@ -70,20 +61,12 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
          *
          * @param hosted the environment for the node
          * @param checks runs regular checks
-         * @param onWrite must be called after each write to the store
          */
-        RaftNode<?> open(
-                Launch launch,
-                Environment hosted,
-                Scheduler checks,
-                OrderedStore store,
-                Runnable onWrite,
-                Lifecycle parts);
+        RaftNode<?> open(Launch launch, Environment hosted, Scheduler checks, OrderedStore store, Lifecycle parts);
     }
 
     /** What the replicas share, and the parts that {@link #close} closes after them. */
-    private record Shared(
-            RaftHost host, SharedRocks rocks, SharedScheduler checks, AfterWrites freeSpace, Lifecycle parts) {}
+    private record Shared(RaftHost host, SharedRocks rocks, SharedScheduler checks, Lifecycle parts) {}
 
     private final ThisMachine machine;
     private final Environment environment;
@@ -178,12 +161,11 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         stopped.addAll(host.replicas());
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));
-        var watch = new FreeSpaceWatch(rocks::followFreeSpace, nodes.values());
-        var freeSpace = parts.add(new AfterWrites(checks, "free-space", watch, FREE_SPACE_WINDOW, FREE_SPACE_AT_REST));
+        ThisMachine.followFreeSpace(rocks::followFreeSpace, parts);
         ThisMachine.flushRegularly(rocks::flushIfSpaceAllows, parts);
         new DiskUse(machine.config().dataDir())
                 .registerKeyspaces(machine.meters().registry());
-        return new Shared(host, rocks, checks, freeSpace, parts);
+        return new Shared(host, rocks, checks, parts);
     }
 
     private boolean areReplaceable() {
@@ -257,7 +239,6 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                     hosted,
                     NamedEnvironment.of(storage.checks(), launch.keyspace().name()),
                     store,
-                    storage.freeSpace()::written,
                     parts);
             var unused = node.failure().whenComplete((none, cause) -> {
                 if (isOfTheDisk(RaftNode.causeOf(cause), storage.rocks()) || hasLostWrites(replica)) {
@@ -308,7 +289,6 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         }
         stopped.remove(replica);
         if (shared != null) {
-            shared.freeSpace().written();
             shared.rocks().delete(replica.server());
             shared.host().delete(replica);
         }
@@ -316,11 +296,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     @Override
     public long roomBytes() {
-        try {
-            return NioDisk.usableBytes(machine.config().dataDir());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Math.max(0, DiskBudget.of(machine.config().dataDir()).bytesForNewData());
     }
 
     /** The nodes that have been started and not stopped. Any thread may call it. */

@@ -3,7 +3,6 @@ package io.raftkv.server.machine;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.admission.ObservedCalls;
 import io.raftkv.server.audit.AuditLog;
-import io.raftkv.server.audit.AuditSpace;
 import io.raftkv.server.config.CommonSettings;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.lifecycle.Lifecycle;
@@ -33,7 +32,7 @@ public final class Monitoring {
                 : parts.add(AuditLog.open(
                         settings,
                         ObservedCalls.methods(),
-                        AuditSpace.beside(config.dataDir(), settings),
+                        AuditLog.spaceBeside(config.dataDir(), settings),
                         InstantSource.system()));
     }
 

@@ -24,7 +24,10 @@ import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a server has once, however many keyspaces it carries.
@@ -109,6 +112,24 @@ public record ThisMachine(
             flush.run();
             return true;
         });
+    }
+
+    /** Lets a store follow the free space each second, on a thread of its own. Closing waits for a merge that it has begun. */
+    static void followFreeSpace(Runnable follow, Lifecycle parts) {
+        var thread = parts.add(Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("free-space").factory()));
+        parts.add(thread::shutdownNow);
+        Runnable logged = () -> {
+            try {
+                follow.run();
+            } catch (RuntimeException e) {
+                LoggerFactory.getLogger(ThisMachine.class)
+                        .warn(
+                                "could not adapt the store to the free disk space, will try again cause={}",
+                                e.getMessage());
+            }
+        };
+        var unused = thread.scheduleWithFixedDelay(logged, 0, 1, TimeUnit.SECONDS);
     }
 
     /** Whether the other voters of a node are a majority without it, or it has not yet learned of any. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +76,17 @@ public final class BatchLeases {
         weightChanges.remove(0L);
     }
 
-    /** Applies the committed changes to the result of {@link LeaseRecords#weights}. */
-    public void update(Map<Long, Long> weights) {
-        ended.forEach(weights::remove);
-        weightChanges.forEach((id, change) -> weights.merge(id, change, Long::sum));
+    /** Applies the committed changes to the result of {@link LeaseRecords#weights}. Returns how their sum has changed. */
+    public long update(Map<Long, Long> weights) {
+        long sum = 0;
+        for (long id : ended) {
+            sum -= Objects.requireNonNullElse(weights.remove(id), 0L);
+        }
+        for (var change : weightChanges.entrySet()) {
+            weights.merge(change.getKey(), change.getValue(), Long::sum);
+            sum += change.getValue();
+        }
+        return sum;
     }
 
     public boolean haveChanged() {

@@ -49,6 +49,9 @@ public final class Compaction implements AutoCloseable {
     /** Reading so much costs about as much as freeing one version. */
     private static final int BYTES_PER_EVENT = 16 << 10;
 
+    /** The tombstones of an event and of a version with a short key. */
+    private static final int TOMBSTONE_BYTES_PER_EVENT = 64;
+
     private final OrderedStore store;
     private final KeyCaches caches;
     private final ValueMigration migration;
@@ -110,10 +113,11 @@ public final class Compaction implements AutoCloseable {
         boolean freesMore;
         boolean countsMore;
         ValueMigration.Outcome migrated;
+        boolean mayWalk = finished == target || reclamation.runIfShort();
         synchronized (contents) {
             writeWaitingRecords();
             countsMore = caches.step(store);
-            freesMore = walkOn();
+            freesMore = mayWalk && walkOn();
             migrated = freesMore ? ValueMigration.Outcome.MORE : migration.step();
         }
         migration.merge();
@@ -123,7 +127,7 @@ public final class Compaction implements AutoCloseable {
         if (!freesMore && !countsMore && hasLeftTombstones.getAndSet(false)) {
             store.dropTombstones();
         }
-        waitsForSpace = migrated == ValueMigration.Outcome.WAITS_FOR_SPACE;
+        waitsForSpace = migrated == ValueMigration.Outcome.WAITS_FOR_SPACE || !mayWalk || reclamation.watchesDisk();
         return countsMore || migrated == ValueMigration.Outcome.MORE;
     }
 
@@ -281,6 +285,7 @@ public final class Compaction implements AutoCloseable {
                     revisions.seek(position.encode(), firstEventOf(goal + 1).encode());
             for (long work = 0; work < (long) eventsPerBatch * BYTES_PER_EVENT && found; ) {
                 work += free(revisions.key(), revisions.value(), goal, keys, transaction);
+                reclamation.wroteTombstones(TOMBSTONE_BYTES_PER_EVENT);
                 found = revisions.next();
             }
             if (!found) {

@@ -16,6 +16,9 @@ public final class KeyWeight {
     /** The same for the removal of a key from its lease, which is a shorter record without a value. */
     private static final int BYTES_PER_DETACHMENT = 112;
 
+    /** What a write takes in a file besides its key. */
+    private static final int STORED_BYTES_PER_WRITE = 24;
+
     private KeyWeight() {}
 
     public static long of(ByteString key, boolean hasLease) {
@@ -25,6 +28,15 @@ public final class KeyWeight {
     /** The most that a key of this size can weigh: with a lease, and with only zeros, which are escaped. */
     public static long atMost(int keyBytes) {
         return 2 * ofWrite(2L * keyBytes) + ofDetachment(keyBytes);
+    }
+
+    /**
+     * The most disk space that the deletion of keys of this weight needs until it is compacted, if no key is longer. It leaves two
+     * files, each of which is copied when it is merged.
+     */
+    public static long diskBytes(long weight, int maxKeyBytes) {
+        double writes = (double) weight / ofWrite(maxKeyBytes);
+        return (long) (1.5 * writes * (maxKeyBytes + (double) STORED_BYTES_PER_WRITE));
     }
 
     private static long ofDetachment(long keyBytes) {

@@ -86,10 +86,13 @@ public enum KvError {
             "RESOURCE_EXHAUSTED", "etcdserver: too many watches on this connection; cancel some, or open another one"),
     NOT_CAPABLE("FAILED_PRECONDITION", "etcdserver: not capable"),
     NO_SPACE("RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded"),
+    NO_SPACE_FOR_DELETION(
+            "RESOURCE_EXHAUSTED",
+            "etcdserver: the disk is too full for this deletion; compact the history, then delete smaller ranges"),
     COMPACTED_BUT_NO_SPACE(
             "RESOURCE_EXHAUSTED",
-            "etcdserver: the request was executed, so the history is compacted, but the disk is too full to free its space;"
-                    + " make room for a copy of the remaining data, then run defrag"),
+            "etcdserver: the request was executed, so the history is compacted, but the disk is too full to free its space yet;"
+                    + " let backups end, or delete other files there, then run defrag"),
     CORRUPT("DATA_LOSS", "etcdserver: corrupt cluster"),
     /** Clients try another endpoint after this code. */
     CORRUPT_MEMBER(

@@ -4,6 +4,7 @@ import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
@@ -150,8 +151,27 @@ public record OfflineRecovery(
                 }
             }
         } catch (IOException | StorageException e) {
+            boolean isFull = e instanceof StorageException.NoSpace || e.getCause() instanceof StorageException.NoSpace;
             throw new BackupException(
-                    "recovery failed while it worked in " + scratch + ": " + FileTrouble.reason(e), e);
+                    "recovery failed while it worked in " + scratch + ": " + FileTrouble.reason(e)
+                            + (isFull && backup != null ? neededInAll() : ""),
+                    e);
+        }
+    }
+
+    /** For a copy of each log, and for the data: sorted, as a snapshot, and as the new store. */
+    private String neededInAll() {
+        try {
+            long ofLogs = 0;
+            long ofData = 0;
+            for (Path survivor : survivors) {
+                ofLogs += StoppedMember.sizeOf(survivor, file -> !StoppedMember.isTable(file));
+                ofData = Math.max(ofData, StoppedMember.sizeOf(survivor, StoppedMember::isTable));
+            }
+            long bytes = ofLogs + 3 * ofData + 2 * StorageOptions.DEFAULTS.reserveBytes();
+            return "; all of the recovery needs about " + (bytes >> 20) + " MiB, or more if the values compress well";
+        } catch (IOException unknown) {
+            return "";
         }
     }
 

@@ -6,7 +6,9 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.Survivor;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.restore.BackupException;
@@ -323,12 +325,13 @@ final class RecoveryFromSurvivors {
             var output = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
             var database = new EtcdDatabase(
                     frozen, 1, List.of(members.getFirst().owner().clusterId()));
-            output.write(EtcdDatabase.writeTo(database.toFile(), output));
+            var content = database.toFile();
+            DiskBudget.of(file).require("the snapshot of " + name, content.sizeInBytes());
+            output.write(EtcdDatabase.writeTo(content, output));
             output.flush();
             channel.force(true);
         } catch (KvException noSpace) {
-            throw new BackupException(
-                    "the disk of " + file + " has too little space to sort the history of " + name, noSpace);
+            throw new StorageException.NoSpace("the disk has too little space to sort the history of " + name);
         }
     }
 

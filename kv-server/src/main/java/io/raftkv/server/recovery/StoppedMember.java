@@ -3,6 +3,7 @@ package io.raftkv.server.recovery;
 import io.raftkv.raft.host.StoppedHost;
 import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,11 @@ public final class StoppedMember implements AutoCloseable {
      * @param scratch gets a directory for the copy, until this object is closed
      */
     public static StoppedMember open(Path dataDir, ClusterIdentity owner, Path scratch) throws IOException {
+        try {
+            DiskBudget.of(scratch).require("a copy of the logs of " + dataDir, sizeOf(dataDir, file -> !isTable(file)));
+        } catch (StorageException.NoSpace full) {
+            throw new IOException(full.getMessage(), full);
+        }
         var member = new StoppedMember(
                 dataDir, Files.createTempDirectory(scratch, "kvutl-").toRealPath(), owner);
         try {
@@ -80,6 +87,15 @@ public final class StoppedMember implements AutoCloseable {
             member.close();
             throw e;
         }
+    }
+
+    /** The size of some of a server's files. */
+    static long sizeOf(Path dataDir, Predicate<Path> isCounted) throws IOException {
+        long bytes = 0;
+        for (String part : DataParts.ALL) {
+            bytes += DataParts.sizeOf(dataDir.resolve(part), isCounted);
+        }
+        return bytes;
     }
 
     /**
@@ -135,7 +151,7 @@ public final class StoppedMember implements AutoCloseable {
         }
     }
 
-    private static boolean isTable(Path file) {
+    static boolean isTable(Path file) {
         return file.toString().endsWith(".sst");
     }
 

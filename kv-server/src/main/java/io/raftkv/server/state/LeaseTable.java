@@ -40,12 +40,25 @@ public final class LeaseTable {
     private final Object leaseNews = new Object();
 
     private LeaseListener leaseListener = LeaseListener.NONE;
+    private long totalWeight;
 
     LeaseTable(MvccStore mvcc, OrderedStore store, ReadView view) {
         this.mvcc = mvcc;
         this.store = store;
         this.leaseCount = LeaseRecords.all(view).size();
+        loadWeights(view);
+    }
+
+    private void loadWeights(ReadView view) {
+        weights.clear();
         weights.putAll(LeaseRecords.weights(view));
+        setTotalWeight(weights.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    /** The end of a lease cannot be refused, and its deletions take space until they are compacted. */
+    private void setTotalWeight(long weight) {
+        totalWeight = weight;
+        store.keepFree(weight / 2); // the weight counts each write twice
     }
 
     /** The {@link KeyWeight} of the keys that are attached to a lease; 0 if it does not exist. Does not block. */
@@ -129,7 +142,10 @@ public final class LeaseTable {
         synchronized (leaseNews) {
             transaction.commit();
             leaseCount = changed.count();
-            changed.update(weights);
+            long change = changed.update(weights);
+            if (change != 0) {
+                setTotalWeight(totalWeight + change);
+            }
             changed.tell(leaseListener);
         }
     }
@@ -140,8 +156,7 @@ public final class LeaseTable {
             var all = all();
             leaseCount = all.size();
             try (var view = store.view()) {
-                weights.clear();
-                weights.putAll(LeaseRecords.weights(view));
+                loadWeights(view);
             }
             leaseListener.replaced(all);
         }

@@ -380,7 +380,10 @@ public final class MvccStore {
         OrderedStore copy = store.temporaryStore(store.sizeInBytes());
         if (copy != null) {
             try {
-                store.copyTo(copy);
+                if (!store.copyTo(copy)) {
+                    copy.close();
+                    return null;
+                }
             } catch (RuntimeException e) {
                 copy.close();
                 throw e;
@@ -397,6 +400,11 @@ public final class MvccStore {
     /** The size of the store on disk, in bytes. */
     public long sizeInBytes() {
         return store.sizeInBytes();
+    }
+
+    /** See {@link OrderedStore#spareBytes}. */
+    public long spareBytes() {
+        return store.spareBytes();
     }
 
     /** An estimate of the part of {@link #sizeInBytes()} that is in use. */

@@ -3,6 +3,7 @@ package io.raftkv.server.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogRecords;
 import io.raftkv.server.mvcc.Compaction;
@@ -215,6 +216,10 @@ public final class RestoredStore implements AutoCloseable {
         transaction = store.begin();
         writes = 0;
         bytes = 0;
+        if (store.spareBytes() < 0) {
+            throw new StorageException.NoSpace(
+                    "the disk is too full for the restored data. Free some space, or enlarge the disk");
+        }
     }
 
     @Override

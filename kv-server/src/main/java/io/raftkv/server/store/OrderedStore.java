@@ -98,8 +98,12 @@ public interface OrderedStore extends AutoCloseable {
         return null;
     }
 
-    /** Copies the committed state into an empty store. Needs memory for a few MiB. */
-    default void copyTo(OrderedStore empty) {
+    /**
+     * Copies the committed state into an empty store. Needs memory for a few MiB.
+     *
+     * @return false if the disk has become too full for that
+     */
+    default boolean copyTo(OrderedStore empty) {
         try (var view = view()) {
             for (Space space : Space.values()) {
                 try (var entries = view.cursor(space)) {
@@ -113,10 +117,14 @@ public interface OrderedStore extends AutoCloseable {
                             }
                             transaction.commit();
                         }
+                        if (empty.spareBytes() < 0) {
+                            return false;
+                        }
                     }
                 }
             }
         }
+        return true;
     }
 
     /** The size of the store, in bytes. */
@@ -167,7 +175,18 @@ public interface OrderedStore extends AutoCloseable {
         return false;
     }
 
-    /** Whether the disk can take so many bytes, besides what the log needs. */
+    /**
+     * How much more may be written before {@link #reclaim()} might not fit any more; negative if that has happened. {@link Long#MAX_VALUE}
+     * unless disk space is scarce. May be a second or a few MiB old, and so does not block.
+     */
+    default long spareBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Sets how much space puts must leave, because deletions of this store that cannot be refused may need it. */
+    default void keepFree(long bytes) {}
+
+    /** Whether the disk can take so many bytes before space becomes scarce. */
     default boolean hasSpaceFor(long bytes) {
         return true;
     }

@@ -236,9 +236,9 @@ class AuditLogTest {
         var beside = new AuditSettings(directory.resolve("audit"), 1_000, 2, Set.of("all"), List.of());
         var elsewhere = new AuditSettings(Path.of("/dev/null"), 1_000, 2, Set.of("all"), List.of());
 
-        assertThat(AuditSpace.beside(data, beside).getAsLong())
+        assertThat(AuditLog.spaceBeside(data, beside).getAsLong())
                 .isLessThan(directory.toFile().getTotalSpace());
-        assertThat(AuditSpace.beside(data, elsewhere).getAsLong()).isEqualTo(Long.MAX_VALUE);
+        assertThat(AuditLog.spaceBeside(data, elsewhere).getAsLong()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

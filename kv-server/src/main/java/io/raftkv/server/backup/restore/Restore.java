@@ -2,11 +2,14 @@ package io.raftkv.server.backup.restore;
 
 import io.raftkv.client.ctl.backup.BackupCatalog;
 import io.raftkv.raft.host.StoppedHost;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogException;
@@ -15,6 +18,7 @@ import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.DataParts;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.state.StoreLimits;
 import io.raftkv.server.store.OrderedStore;
@@ -77,7 +81,30 @@ public record Restore(
      * @throws BackupException if the source or the directory cannot be used
      */
     public Result run() throws BackupException {
-        return NewDirectory.write(dataDir, this::writeParts);
+        long availableBytes = availableBytes();
+        return NewDirectory.write(dataDir, () -> {
+            try {
+                DiskBudget.of(dataDir).require("the restore", 0);
+                return writeParts();
+            } catch (StorageException.NoSpace full) {
+                // Only the attempt shows how well the data compress.
+                long neededBytes = Math.max(DataParts.sizeOf(source, any -> true), availableBytes)
+                        + StorageOptions.DEFAULTS.reserveBytes();
+                throw new BackupException(
+                        "the new data directory needs up to " + (neededBytes >> 20)
+                                + " MiB, but the disk of " + dataDir + " has " + (availableBytes >> 20)
+                                + " MiB left. Free some space, or choose another disk",
+                        full);
+            }
+        });
+    }
+
+    private long availableBytes() throws BackupException {
+        try {
+            return DiskBudget.of(dataDir).availableBytes();
+        } catch (StorageException e) {
+            throw new BackupException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private Result writeParts() throws BackupException, IOException {

@@ -2,13 +2,12 @@ package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.server.store.Space;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,143 +18,97 @@ import org.slf4j.LoggerFactory;
 final class FullMerge {
     private static final Logger LOG = LoggerFactory.getLogger(FullMerge.class);
 
-    /** The space that always stays free for the log. */
-    static final long LEFT_FREE_BYTES = 8L << 20;
+    /** Readers and snapshots that are being sent keep replaced files for a while, and the log shrinks only after a flush. */
+    private static final int ATTEMPTS = 30;
 
-    private static final long MIB = 1 << 20;
+    private static final long BETWEEN_ATTEMPTS_NANOS = 500_000_000;
+
+    /** An attempt that has freed so much does not count. */
+    private static final long PROGRESS_BYTES = 1 << 20;
 
     private boolean stopped;
     private @Nullable CompactRangeOptions running;
 
+    @FunctionalInterface
+    private interface RangeMerges {
+        boolean run(CompactRangeOptions options) throws RocksDBException;
+    }
+
     /**
      * Merges the files, which may take minutes.
      *
-     * @return false if the disk has too little space for the merged files in addition to the current ones
+     * @return false if the disk has too little space even for one step
      * @throws CancellationException after {@link #stop}
      */
     boolean run(Region region) {
         checkNotStopped();
         region.flush();
         var database = region.database();
-        // The limit is lifted for the whole database, and a merge that RocksDB has postponed might not fit.
-        boolean isTight = 2 * database.fileBytes() + LEFT_FREE_BYTES > SpaceLimit.freeBytes(database.directory());
-        try {
-            if (!isTight) {
-                return merge(region);
+        database.merges().measure();
+        long sequence = database.db().getLatestSequenceNumber();
+        long leastBytes = Long.MAX_VALUE;
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            if (run(database, region::merge)
+                    || database.merges().stepwise(this::checkNotStopped, () -> runStepwise(region, sequence))) {
+                return true;
             }
-            database.holdMerges();
-            try {
-                boolean mustSeparate = region.hasNeighbors()
-                        && database.fileBytes() + LEFT_FREE_BYTES > SpaceLimit.freeBytes(database.directory());
-                return (!mustSeparate || separateRegions(database)) && merge(region);
-            } finally {
-                database.resumeMerges();
-            }
-        } catch (RocksDBException e) {
-            checkNotStopped();
-            throw database.failed("merge", e);
+            long bytes = database.sum("rocksdb.live-sst-files-size");
+            attempt = bytes < leastBytes - PROGRESS_BYTES ? 0 : attempt;
+            leastBytes = Math.min(leastBytes, bytes);
+            LockSupport.parkNanos(BETWEEN_ATTEMPTS_NANOS);
         }
+        LOG.warn(
+                "cannot free the space of deleted data yet: {}",
+                database.keepsReplacedFiles()
+                        ? "a backup, or a snapshot for another member, still needs the files"
+                        : database.budget()
+                                .shortage("a merge", database.merges().largestStepBytes())
+                                .getMessage());
+        return false;
     }
 
-    /** Merges the files with the keys of one space up to {@code last}, unless that would exceed the {@link SpaceLimit}. */
+    /** Merges the files with the keys of one space up to {@code last}, unless space is scarce. */
     void run(Region region, Space space, byte[] last) {
-        run(region.database(), space, region.stored(new byte[1]), region.stored(last), begin());
+        var database = region.database();
+        run(
+                database,
+                options -> database.merges()
+                        .mergeRange(database.family(space), region.stored(new byte[1]), region.stored(last), options));
     }
 
     /** The same for all files of a space. Even one that overlaps no other is rewritten, and so loses its tombstones. */
     void run(RocksDatabase database, Space space) {
-        run(
-                database,
-                space,
-                null,
-                null,
-                begin().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
+        run(database, options -> {
+            options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+            return database.merges().mergeRange(database.family(space), null, null, options);
+        });
     }
 
-    private void run(
-            RocksDatabase database,
-            Space space,
-            byte @Nullable [] first,
-            byte @Nullable [] last,
-            CompactRangeOptions options) {
+    private boolean run(RocksDatabase database, RangeMerges merges) {
         try {
-            database.db().compactRange(database.family(space), first, last, options);
+            return merges.run(begin());
         } catch (RocksDBException e) {
             checkNotStopped();
-            // Java's API has no code for "compaction too large".
-            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Undefined) {
-                throw database.failed("merge", e);
-            }
+            throw database.failed("merge", e);
         } finally {
             end();
         }
     }
 
-    private boolean merge(Region region) throws RocksDBException {
+    private boolean runStepwise(Region region, long sequence) {
         var database = region.database();
-        long besides = region.sharedFileBytes();
-        long needed = besides + region.fileBytes();
-        if (needed + LEFT_FREE_BYTES > SpaceLimit.freeBytes(database.directory())) {
-            needed = besides + dataBytes(region);
-        }
-        if (!hasSpace(database, needed)) {
-            return false;
-        }
-        database.limit().lift();
-        try {
-            region.merge(begin());
-            return true;
-        } finally {
-            end();
-            database.limit().restore(database.directory());
-        }
-    }
-
-    /** Logs it if the disk has no free space for merged files of this size. */
-    static boolean hasSpace(RocksDatabase database, long bytes) {
-        long free = SpaceLimit.freeBytes(database.directory());
-        if (bytes + LEFT_FREE_BYTES > free) {
-            LOG.warn(
-                    "cannot merge the store's files: the disk has {} MiB left, and the merged files need {} MiB; free"
-                            + " some space directory={}",
-                    free / MIB,
-                    (bytes + LEFT_FREE_BYTES + MIB - 1) / MIB,
-                    database.directory());
-            return false;
-        }
-        return true;
-    }
-
-    private boolean separateRegions(RocksDatabase database) throws RocksDBException {
-        for (ColumnFamilyHandle family : database.families()) {
-            if (!new Separation(database, family, this::checkNotStopped).run()) {
-                return false;
+        Runnable beforeStep = () -> {
+            checkNotStopped();
+            // Once there is room, puts go on, and their files must not pile up until the end.
+            if (database.hasManyFlushedFiles()) {
+                database.merges().keepUp(this::checkNotStopped);
             }
+        };
+        boolean fits = true;
+        for (ColumnFamilyHandle family : database.families()) { // each may free the space that another needs
+            fits &= new StepwiseMerge(database, family, true, beforeStep).mergeAll(region, sequence);
         }
-        return true;
-    }
-
-    /**
-     * The size of the data to merge, which the merged files will contain compressed. Reads all of it, as the merge
-     * itself does.
-     */
-    private long dataBytes(Region region) {
-        var database = region.database();
-        long bytes = 0;
-        try (var options = new ReadOptions(region.readOptions()).setFillCache(false)) {
-            for (ColumnFamilyHandle family : database.families()) {
-                try (var entries = database.db().newIterator(family, options)) {
-                    for (entries.seekToFirst(); entries.isValid(); entries.next()) {
-                        bytes += entries.key().length + entries.value().length;
-                        checkNotStopped();
-                    }
-                    entries.status();
-                }
-            }
-        } catch (RocksDBException e) {
-            throw database.failed("read", e);
-        }
-        return bytes;
+        return fits;
     }
 
     private synchronized CompactRangeOptions begin() {

@@ -157,55 +157,50 @@ final class Region {
         return bytes;
     }
 
-    /** Whether other regions are in the same database. */
-    boolean hasNeighbors() {
-        return bounds != null;
+    /** Whether a file may have keys of this region. */
+    boolean mayBeIn(SstFileMetaData file) {
+        return bounds == null
+                || (Arrays.compareUnsigned(file.smallestKey(), bounds.upper().data()) < 0
+                        && Arrays.compareUnsigned(
+                                        file.largestKey(), bounds.lower().data())
+                                >= 0);
     }
 
-    /** The size of the files that may have keys of both this region and others. */
-    long sharedFileBytes() {
-        if (bounds == null) {
-            return 0;
-        }
-        byte[] lower = bounds.lower().data();
-        byte[] upper = bounds.upper().data();
-        return database.db().getLiveFilesMetaData().stream()
-                .filter(file -> Arrays.compareUnsigned(file.smallestKey(), upper) < 0
-                        && Arrays.compareUnsigned(file.largestKey(), lower) > 0)
-                .filter(file -> Arrays.compareUnsigned(file.smallestKey(), lower) < 0
-                        || Arrays.compareUnsigned(file.largestKey(), upper) > 0)
-                .mapToLong(SstFileMetaData::size)
-                .sum();
-    }
-
-    /** Merges the files that contain keys of this region. */
-    void merge(CompactRangeOptions options) throws RocksDBException {
+    /** Has RocksDB merge the files that contain keys of this region. Returns false if space is or becomes scarce. */
+    boolean merge(CompactRangeOptions options) throws RocksDBException {
         for (ColumnFamilyHandle family : database.families()) {
-            if (bounds == null) {
-                // Forcing all of the last level would rewrite the whole store, however little was deleted.
-                options.setBottommostLevelCompaction(BottommostLevelCompaction.kSkip);
-                database.db().compactRange(family, null, null, options);
-                rewriteLastFilesWithTombstones(family, options);
-            } else {
-                // A view of a neighbor may have kept deleted data in the last level during an earlier merge.
-                options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-                database.db()
-                        .compactRange(
-                                family, bounds.lower().data(), bounds.upper().data(), options);
+            // A view of a neighbor may have kept deleted data in the last level during an earlier merge.
+            options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+            if (!(bounds == null
+                    ? mergeWhole(family, options)
+                    : database.merges()
+                            .mergeRange(
+                                    family,
+                                    bounds.lower().data(),
+                                    bounds.upper().data(),
+                                    options))) {
+                return false;
             }
         }
+        return true;
     }
 
-    /** A merge moves a file that overlaps no other to the last level unchanged, with its tombstones. */
-    private void rewriteLastFilesWithTombstones(ColumnFamilyHandle family, CompactRangeOptions options)
-            throws RocksDBException {
+    /**
+     * Forcing all of the last level would rewrite the whole store, however little was deleted. But a merge moves a file that overlaps no
+     * other there unchanged, with its tombstones.
+     */
+    private boolean mergeWhole(ColumnFamilyHandle family, CompactRangeOptions options) throws RocksDBException {
+        options.setBottommostLevelCompaction(BottommostLevelCompaction.kSkip);
+        boolean isDone = database.merges().mergeRange(family, null, null, options);
         options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
         var levels = database.db().getColumnFamilyMetaData(family).levels();
+        var hasTombstones = database.hasTombstones(family);
         for (SstFileMetaData file : levels.getLast().files()) {
-            if (file.numDeletions() > 0) {
-                database.db().compactRange(family, file.smallestKey(), file.largestKey(), options);
+            if (isDone && hasTombstones.test(file)) {
+                isDone = database.merges().mergeRange(family, file.smallestKey(), file.largestKey(), options);
             }
         }
+        return isDone;
     }
 
     RocksDatabase database() {

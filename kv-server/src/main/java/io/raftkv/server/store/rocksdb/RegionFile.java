@@ -1,5 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ContentsFile;
@@ -14,7 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -32,11 +33,6 @@ final class RegionFile {
 
     /** Small, because the commits of all other stores wait for each transaction. */
     private static final int TRANSACTION_BYTES = 128 << 10;
-
-    /** Small files may use a part of the log's reserve, so that followers catch up even while puts are refused. */
-    private static final long LEAST_FREE_BYTES = 40L << 20;
-
-    private static final long SMALL_FILE_BYTES = 8L << 20;
 
     private RegionFile() {}
 
@@ -56,9 +52,10 @@ final class RegionFile {
     /**
      * Copies the entries of a file into a region, which must be discarded if this fails.
      *
+     * @param progress is told now and then how many bytes have been copied
      * @throws DamagedStoreException if the file is damaged or malformed
      */
-    static void read(Path file, Region into) {
+    static void read(Path file, Region into, LongConsumer progress) {
         try {
             // Verifies the checksum first, because a damaged length could make one entry of the whole file.
             try (var raw = Files.newInputStream(file);
@@ -67,7 +64,7 @@ final class RegionFile {
             }
             try (var raw = Files.newInputStream(file);
                     var input = new BufferedInputStream(new GZIPInputStream(raw, BUFFER_BYTES), BUFFER_BYTES);
-                    var loader = new Loader(into)) {
+                    var loader = new Loader(into, progress)) {
                 ContentsFile.read(input, loader);
                 loader.transaction.commit();
             }
@@ -82,11 +79,9 @@ final class RegionFile {
     }
 
     private static void requireSpace(Path file, long writtenBytes) {
-        long bytes = writtenBytes < SMALL_FILE_BYTES ? LEAST_FREE_BYTES : SpaceLimit.LEFT_FREE_BYTES;
-        Path directory = Objects.requireNonNull(file.getParent());
-        if (SpaceLimit.freeBytes(directory) < bytes) {
-            throw new StorageException.NoSpace("the copy of the keyspace in " + directory + " would leave less than "
-                    + (bytes >> 20) + " MiB on the disk. Free some space, or enlarge the disk");
+        if (!DiskBudget.of(file).hasRoomForCopy(writtenBytes, 0)) {
+            throw new StorageException.NoSpace("the copy of the keyspace in " + file.getParent()
+                    + " would take the space that the log needs. Free some space, or enlarge the disk");
         }
     }
 
@@ -116,10 +111,13 @@ final class RegionFile {
     /** Writes entries in a series of transactions. */
     private static final class Loader implements ContentsFile.Entries, AutoCloseable {
         private final Region region;
+        private final LongConsumer progress;
         private StoreTransaction transaction;
         private long bytes;
+        private long committedBytes;
 
-        Loader(Region region) {
+        Loader(Region region, LongConsumer progress) {
+            this.progress = progress;
             this.region = region;
             this.transaction = region.begin();
         }
@@ -132,7 +130,14 @@ final class RegionFile {
                 transaction.commit();
                 transaction.close();
                 transaction = region.begin();
+                committedBytes += bytes;
+                progress.accept(committedBytes);
                 bytes = 0;
+                // Leaves room for the write buffers. Failing here stops only this replica, and frees the region.
+                if (region.database().budget().freeBytes() < 3 * DiskBudget.LEFT_FREE_BYTES) {
+                    throw new StorageException.NoSpace(
+                            "the received snapshot needs more disk space than was reserved for it. Free some space, or enlarge the disk");
+                }
             }
         }
 

@@ -1,5 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
@@ -17,11 +18,13 @@ import org.rocksdb.ReadOptions;
 abstract class RegionStore implements OrderedStore {
     final StoreDirectory directory;
     final LiveRegion live;
+    final DiskBudget.Claim headroom;
     private final FullMerge merge = new FullMerge();
 
     RegionStore(StoreDirectory directory, LiveRegion live) {
         this.directory = directory;
         this.live = live;
+        this.headroom = directory.budget().headroom();
     }
 
     @Override
@@ -58,7 +61,6 @@ abstract class RegionStore implements OrderedStore {
         }
     }
 
-    /** {@inheritDoc} Leaves {@link SpaceLimit#LEFT_FREE_BYTES} free. */
     @Override
     public @Nullable FileChannel temporaryFile(long bytes) {
         return directory.temporaryFile(bytes);
@@ -85,12 +87,12 @@ abstract class RegionStore implements OrderedStore {
     public void dropTombstones() {
         live.run(region -> {
             var database = region.database();
-            if (!database.hasSpaceToFlush()) {
+            if (database.merges().isScarce()) {
                 return;
             }
             if (database.takeInheritedTombstones()) {
                 merge.run(database, Space.KEYS);
-            } else if (database.unflushedTombstones() >= RocksTuning.TOMBSTONE_RUN) {
+            } else if (database.unflushedTombstones(database.family(Space.KEYS)) >= RocksTuning.TOMBSTONE_RUN) {
                 region.flush();
             }
         });
@@ -108,8 +110,17 @@ abstract class RegionStore implements OrderedStore {
 
     @Override
     public boolean hasSpaceFor(long bytes) {
-        return live.call(
-                region -> SpaceLimit.freeBytes(region.database().directory()) - bytes >= SpaceLimit.SCARCE_BYTES);
+        return directory.budget().availableBytes() - bytes >= Merges.SCARCE_BYTES;
+    }
+
+    @Override
+    public long spareBytes() {
+        return live.peek().database().merges().spareBytes();
+    }
+
+    @Override
+    public void keepFree(long bytes) {
+        headroom.set(bytes);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore.KeyMemory;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,17 +14,18 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -39,10 +40,15 @@ import org.rocksdb.WriteOptions;
  * freed when the owner has released it and no user is left, so freed memory is never accessed.
  */
 final class RocksDatabase {
+    private static final long MEASURED_EVERY_BYTES = 2L << 20;
+    private static final int MANY_FLUSHED_FILES = 16;
+
     private final Path directory;
     private final RocksPath rocksPath;
     private final RocksTuning tuning;
     private final RocksDB db;
+    private final DiskBudget budget;
+    private final Merges merges;
     private final Map<Space, ColumnFamilyHandle> families;
     private final Map<Space, Integer> familyIds = new EnumMap<>(Space.class);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
@@ -52,21 +58,19 @@ final class RocksDatabase {
     /** The number of users, including the owner until it has released the database. */
     private final UseCount users = new UseCount();
 
+    private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicLong longKeyBytes = new AtomicLong();
     private final Object measuring = new Object();
     private Measured measured = new Measured(0, KeyMemory.NONE);
 
     private Runnable afterwards = () -> {};
+    private volatile boolean isReleased;
     private volatile boolean isDamaged;
     private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
-
-    /** Whether merges may have to wait for disk space, according to the last check. */
-    private boolean spaceIsScarce;
 
     /** Whether {@link Space#KEYS} is a small part of the files, according to the last check. */
     private boolean keysAreASmallShare;
 
-    private final ReentrantLock merges = new ReentrantLock();
     private final AtomicBoolean hasCheckedTombstones = new AtomicBoolean();
 
     private RocksDatabase(
@@ -74,12 +78,15 @@ final class RocksDatabase {
             RocksPath rocksPath,
             RocksTuning tuning,
             RocksDB db,
-            Map<Space, ColumnFamilyHandle> families) {
+            Map<Space, ColumnFamilyHandle> families,
+            boolean spaceIsScarce) {
         this.directory = directory;
         this.rocksPath = rocksPath;
         this.tuning = tuning;
         this.db = db;
         this.families = families;
+        this.budget = DiskBudget.of(directory);
+        this.merges = new Merges(this, budget, spaceIsScarce);
         families.forEach((space, family) -> familyIds.put(space, family.getID()));
     }
 
@@ -113,10 +120,11 @@ final class RocksDatabase {
                 throws RocksDBException;
     }
 
-    private static RocksDatabase open(Path directory, Supplier<RocksTuning> settings, Opening opening) {
+    private static RocksDatabase open(Path directory, Function<Boolean, RocksTuning> settings, Opening opening) {
         RocksLibrary.load();
+        boolean spaceIsScarce = DiskBudget.of(directory).availableBytes() < Merges.SCARCE_BYTES;
         var rocksPath = RocksPath.of(directory);
-        var tuning = settings.get();
+        var tuning = settings.apply(spaceIsScarce);
         List<Space> spaces = List.of(Space.values());
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Space space : spaces) {
@@ -124,24 +132,17 @@ final class RocksDatabase {
         }
         List<ColumnFamilyHandle> opened = new ArrayList<>();
         try {
-            tuning.limit().follow(existing(directory));
             RocksDB db = opening.open(tuning.dbOptions(), rocksPath.path().toString(), descriptors, opened);
             Map<Space, ColumnFamilyHandle> families = new EnumMap<>(Space.class);
             for (int i = 0; i < opened.size(); i++) {
                 families.put(spaces.get(i), opened.get(i));
             }
-            return new RocksDatabase(directory, rocksPath, tuning, db, families);
+            return new RocksDatabase(directory, rocksPath, tuning, db, families, spaceIsScarce);
         } catch (RocksDBException e) {
             tuning.close();
             rocksPath.close();
             throw failed(directory, "open", e);
         }
-    }
-
-    /** The directory or, if it does not exist yet, its parent. */
-    private static Path existing(Path directory) {
-        Path parent = directory.toAbsolutePath().getParent();
-        return Files.exists(directory) || parent == null ? directory : parent;
     }
 
     /** Registers a user until the matching {@link #exit}. Returns false if the database is closed. */
@@ -153,6 +154,7 @@ final class RocksDatabase {
         if (users.exit()) {
             families.values().forEach(ColumnFamilyHandle::close);
             db.close();
+            merges.close();
             writeOptions.close();
             readOptions.close();
             durableReadOptions.close();
@@ -164,6 +166,7 @@ final class RocksDatabase {
 
     /** Ends the ownership; called once. */
     void release() {
+        isReleased = true;
         exit();
     }
 
@@ -174,7 +177,7 @@ final class RocksDatabase {
      */
     void release(Runnable afterwards) {
         this.afterwards = afterwards;
-        exit();
+        release();
     }
 
     /** A view of the current state, for use by the owner. */
@@ -220,6 +223,10 @@ final class RocksDatabase {
 
     /** Flushes early, and so may block: see {@link RocksTuning#LONG_KEY_BYTES_PER_FLUSH} and {@link RocksTuning#LARGE_WRITE_BYTES}. */
     void wrote(long bytes, long ofLongKeys) {
+        long total = writtenBytes.addAndGet(bytes);
+        if (total / MEASURED_EVERY_BYTES != (total - bytes) / MEASURED_EVERY_BYTES) {
+            merges.measure();
+        }
         boolean isDue = bytes >= RocksTuning.LARGE_WRITE_BYTES;
         if (ofLongKeys > 0 && longKeyBytes.addAndGet(ofLongKeys) >= RocksTuning.LONG_KEY_BYTES_PER_FLUSH) {
             longKeyBytes.set(0);
@@ -238,9 +245,10 @@ final class RocksDatabase {
         } catch (RocksDBException e) {
             throw failed("flush", e);
         }
+        merges.measure();
     }
 
-    /** Tries an empty write, because RocksDB's count of background errors includes the merges that {@link SpaceLimit} postpones. */
+    /** Tries an empty write, because RocksDB's count of background errors includes those from which it recovers. */
     boolean refusesWrites() {
         try (var nothing = new WriteBatch();
                 var atOnce = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
@@ -252,20 +260,23 @@ final class RocksDatabase {
         }
     }
 
-    /** Adapts to the free disk space and to the data. Must be called about once a second, by one thread. */
+    /**
+     * Adapts to the free disk space and to the data, and runs the merges that are due while space is scarce. Must be called about once a
+     * second, by one thread. An interrupt ends it early.
+     */
     void followFreeSpace() {
         var unused = rocksPath.isBroken(); // updates the access time of a link, so cleanups of old files spare it
-        boolean isScarce = limit().follow(directory);
         try {
-            if (isScarce != spaceIsScarce) {
-                for (ColumnFamilyHandle family : families.values()) {
-                    db.setOptions(family, RocksTuning.forSpace(isScarce));
+            merges.keepUp(() -> {
+                if (isReleased || Thread.currentThread().isInterrupted()) {
+                    throw new CancellationException();
                 }
-                spaceIsScarce = isScarce;
-            }
-            if (!isScarce) { // new options are written to a file, and may start merges
+            });
+            if (!merges.isScarce()) { // new options are written to a file
                 followShareOfKeys();
             }
+        } catch (CancellationException closing) {
+            // The files are complete after each step.
         } catch (RocksDBException e) {
             throw failed("set up", e);
         }
@@ -282,44 +293,57 @@ final class RocksDatabase {
         }
     }
 
-    /** Keeps RocksDB and other callers of this method from beginning merges, until {@link #resumeMerges}. */
-    void holdMerges() throws RocksDBException {
-        merges.lock();
-        try {
-            setAutomaticMerges(false);
-        } catch (RocksDBException | RuntimeException e) {
-            merges.unlock();
-            throw e;
-        }
-    }
-
-    void resumeMerges() throws RocksDBException {
-        try {
-            setAutomaticMerges(true);
-        } finally {
-            merges.unlock();
-        }
-    }
-
-    private void setAutomaticMerges(boolean areOn) throws RocksDBException {
-        for (ColumnFamilyHandle family : families.values()) {
-            db.setOptions(
-                    family,
-                    MutableColumnFamilyOptions.builder()
-                            .setDisableAutoCompactions(!areOn)
-                            .build());
-        }
-    }
-
-    /** Whether the disk has enough space to merge the small files that frequent flushes leave. */
+    /** Whether the write buffers still fit. Only other programs can take their space. */
     boolean hasSpaceToFlush() {
-        return SpaceLimit.freeBytes(directory) >= SpaceLimit.SCARCE_BYTES;
+        return budget.availableBytes() >= 0;
     }
 
-    /** The number of deletions in {@link Space#KEYS} that are only in memory. */
-    long unflushedTombstones() {
+    /** Whether reads have to search many unmerged files. */
+    boolean hasManyFlushedFiles() {
         try {
-            return db.getLongProperty(family(Space.KEYS), "rocksdb.num-deletes-active-mem-table");
+            for (ColumnFamilyHandle family : families.values()) {
+                if (Integer.parseInt(db.getProperty(family, "rocksdb.num-files-at-level0")) >= MANY_FLUSHED_FILES) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        }
+    }
+
+    /** Whether deleting a table would free nothing now, because a cursor or a checkpoint keeps it. */
+    boolean keepsReplacedFiles() {
+        return hasReplacedFiles() || StoreDirectory.hasCheckpointBeside(directory);
+    }
+
+    /** Whether a cursor still reads tables that a merge has replaced. */
+    boolean hasReplacedFiles() {
+        return fileBytes() > sum("rocksdb.live-sst-files-size");
+    }
+
+    /** Tests the current files. Reads their properties, because RocksDB counts the tombstones of only a few files in advance. */
+    Predicate<SstFileMetaData> hasTombstones(ColumnFamilyHandle family) {
+        try {
+            var names = db.getPropertiesOfAllTables(family).entrySet().stream()
+                    .filter(table -> table.getValue().getNumDeletions() > 0)
+                    .map(table -> nameOf(table.getKey()))
+                    .collect(Collectors.toSet());
+            return file -> names.contains(nameOf(file.fileName()));
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        }
+    }
+
+    private static String nameOf(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** The number of deletions that are only in memory. */
+    long unflushedTombstones(ColumnFamilyHandle family) {
+        try {
+            return db.getLongProperty(family, "rocksdb.num-deletes-active-mem-table")
+                    + db.getLongProperty(family, "rocksdb.num-deletes-imm-mem-tables");
         } catch (RocksDBException e) {
             throw failed("measure", e);
         }
@@ -356,8 +380,12 @@ final class RocksDatabase {
         }
     }
 
-    SpaceLimit limit() {
-        return tuning.limit();
+    DiskBudget budget() {
+        return budget;
+    }
+
+    Merges merges() {
+        return merges;
     }
 
     Collection<ColumnFamilyHandle> families() {
@@ -453,7 +481,8 @@ final class RocksDatabase {
             return new DamagedStoreException(failure + "; its files are damaged", e);
         }
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
-            return new StorageException.Inaccessible(failure + "; the disk is full; free some space, then restart", e);
+            return new StorageException.Inaccessible(
+                    failure + "; the disk is full; free at least 100 MiB, then restart", e);
         }
         return status != null && String.valueOf(status.getState()).contains("Permission denied")
                 ? new StorageException.Inaccessible(

@@ -88,7 +88,7 @@ public final class RocksStore extends RegionStore {
         DamageMark.watch(live(), listener);
     }
 
-    /** Flushes, unless the disk is so full that the small files might not be merged. */
+    /** Flushes, unless other programs have taken the space for that. */
     public void flushIfSpaceAllows() {
         live.run(region -> {
             if (region.database().hasSpaceToFlush()) {
@@ -105,7 +105,7 @@ public final class RocksStore extends RegionStore {
 
     @Override
     public SnapshotReceiver receive(SnapshotManifest manifest) {
-        return inbox.receive(manifest);
+        return ReservingReceiver.of(inbox.receive(manifest), directory.budget(), manifest.totalBytes());
     }
 
     @Override
@@ -139,8 +139,8 @@ public final class RocksStore extends RegionStore {
     }
 
     /**
-     * Adapts to the free disk space, so that merging files does not use the last of it. Must be called about once a
-     * second, by one thread.
+     * Adapts to the free disk space. While that is scarce, files are merged only in this call, which an interrupt ends early. Must be
+     * called about once a second, by one thread.
      */
     public void followFreeSpace() {
         live.run(region -> region.database().followFreeSpace());
@@ -166,6 +166,7 @@ public final class RocksStore extends RegionStore {
             flush();
         } finally {
             live.close();
+            headroom.close();
             release(live.peek(), () -> {
                 directory.close();
                 afterClosing.run();

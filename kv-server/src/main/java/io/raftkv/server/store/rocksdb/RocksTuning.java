@@ -47,10 +47,7 @@ final class RocksTuning implements AutoCloseable {
     private static final int CACHE_SHARD_BITS = 2;
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
 
-    /**
-     * For a disk that is nearly full, because the buffers are flushed later, when only the reserve of the log may be
-     * left.
-     */
+    /** For a disk that is nearly full, on which the buffers and the files that they become both need headroom. */
     private static final long SMALL_WRITE_BUFFER_BYTES = 8L << 20;
 
     /** RocksDB's default, 1 MiB for each column family, would make a small store appear much larger than it is. */
@@ -96,13 +93,13 @@ final class RocksTuning implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
     private static final long SYNC_EVERY_BYTES = 1L << 20;
-    private static final int SLOW_FROM_FILES = 20;
-    private static final int STOP_FROM_FILES = 36;
+
+    /** For RocksDB's own log, and for its list of files unless that needs more. A full disk must last however long they grow. */
+    private static final long METADATA_FILE_BYTES = 1L << 20;
 
     private final LRUCache cache =
             new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS, /* strictCapacityLimit= */ false, PROTECTED_SHARE);
     private final WriteBufferManager writeBuffers = new WriteBufferManager(WRITE_BUFFER_BYTES, cache);
-    private final SpaceLimit limit = new SpaceLimit();
     private final BloomFilter bloomFilter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final DBOptions dbOptions = new DBOptions()
             .setCreateIfMissing(true)
@@ -116,9 +113,10 @@ final class RocksTuning implements AutoCloseable {
             .setBytesPerSync(SYNC_EVERY_BYTES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
-            .setMaxManifestFileSize(16L << 20);
+            .setMaxLogFileSize(METADATA_FILE_BYTES)
+            .setMaxManifestFileSize(METADATA_FILE_BYTES);
     private final ColumnFamilyOptions familyOptions = withNamedSettings()
-            .setWriteBufferSize(WRITE_BUFFER_BYTES)
+            .setTargetFileSizeBase(SMALL_FILE_BYTES)
             .setArenaBlockSize(WRITE_BUFFER_STEP_BYTES)
             .setMaxWriteBufferNumber(2)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -127,29 +125,24 @@ final class RocksTuning implements AutoCloseable {
 
     private final List<ColumnFamilyOptions> ofSpaces = new ArrayList<>();
 
-    RocksTuning() {
-        limit.applyTo(dbOptions);
+    /** @param spaceIsScarce as for {@link #forSpace} */
+    RocksTuning(boolean spaceIsScarce) {
+        familyOptions.setWriteBufferSize(writeBufferBytes(spaceIsScarce)).setDisableAutoCompactions(spaceIsScarce);
     }
 
     /**
      * The settings for a database that many stores share. Their threads commit small transactions, which one thread
      * inserts faster than it can wake the others to help. A waiting thread sleeps, because the processor is needed.
      */
-    static RocksTuning shared() {
-        var tuning = new RocksTuning();
+    static RocksTuning shared(boolean spaceIsScarce) {
+        var tuning = new RocksTuning(spaceIsScarce);
         tuning.dbOptions.setAllowConcurrentMemtableWrite(false).setEnableWriteThreadAdaptiveYield(false);
-        tuning.familyOptions.setTargetFileSizeBase(SMALL_FILE_BYTES);
         // A merged file has only one region, so the space of a store can be freed without extra disk space for its
         // neighbors.
         try (var byRegion = new SstPartitionerFixedPrefixFactory(Long.BYTES)) {
             tuning.familyOptions.setSstPartitionerFactory(byRegion);
         }
         return tuning;
-    }
-
-    /** The limit for the size of the store's files. */
-    SpaceLimit limit() {
-        return limit;
     }
 
     DBOptions dbOptions() {
@@ -188,7 +181,7 @@ final class RocksTuning implements AutoCloseable {
                 var runs = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         TOMBSTONE_WINDOW, TOMBSTONE_RUN, 0)) {
             all.setTablePropertiesCollectorFactory(List.of(runs));
-            return new ColumnFamilyOptions(all).setTargetFileSizeBase(SMALL_FILE_BYTES);
+            return new ColumnFamilyOptions(all);
         }
     }
 
@@ -214,16 +207,16 @@ final class RocksTuning implements AutoCloseable {
         return family.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /**
-     * The size of the write buffers, and the numbers of unmerged files at which writes are slowed down and stopped:
-     * RocksDB's defaults, or no limit if merges themselves wait for disk space.
-     */
+    /** The size of the write buffers, and whether RocksDB merges files by itself; see {@link Merges}. */
     static MutableColumnFamilyOptions forSpace(boolean spaceIsScarce) {
         return MutableColumnFamilyOptions.builder()
-                .setWriteBufferSize(spaceIsScarce ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
-                .setLevel0SlowdownWritesTrigger(spaceIsScarce ? Integer.MAX_VALUE : SLOW_FROM_FILES)
-                .setLevel0StopWritesTrigger(spaceIsScarce ? Integer.MAX_VALUE : STOP_FROM_FILES)
+                .setWriteBufferSize(writeBufferBytes(spaceIsScarce))
+                .setDisableAutoCompactions(spaceIsScarce)
                 .build();
+    }
+
+    private static long writeBufferBytes(boolean spaceIsScarce) {
+        return spaceIsScarce ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES;
     }
 
     @Override
@@ -231,7 +224,6 @@ final class RocksTuning implements AutoCloseable {
         ofSpaces.forEach(ColumnFamilyOptions::close);
         familyOptions.close();
         dbOptions.close();
-        limit.close();
         bloomFilter.close();
         writeBuffers.close();
         cache.close();

@@ -37,7 +37,6 @@ public final class SharedRocks implements AutoCloseable {
     private final LiveRegion records;
 
     private final RegionTable table;
-    private final InboxSpace inboxSpace;
     private final AtomicLong checkpoints = new AtomicLong();
 
     /** The regions of all stores, open or not. Guarded by this, like the following fields. */
@@ -56,7 +55,6 @@ public final class SharedRocks implements AutoCloseable {
         var region = Region.numbered(database, RegionTable.NUMBER, null);
         this.records = new LiveRegion(region, "the store in " + directory.describe());
         this.table = new RegionTable(region, flushes);
-        this.inboxSpace = new InboxSpace(() -> SpaceLimit.freeBytes(database.directory()));
     }
 
     /**
@@ -222,7 +220,7 @@ public final class SharedRocks implements AutoCloseable {
     }
 
     /**
-     * Flushes all stores, unless the disk is so full that the small files might not be merged. Does nothing if nothing
+     * Flushes all stores, unless other programs have taken the space for that. Does nothing if nothing
      * was written since the last flush.
      */
     public void flushIfSpaceAllows() {
@@ -235,8 +233,8 @@ public final class SharedRocks implements AutoCloseable {
     }
 
     /**
-     * Adapts to the free disk space, so that merging files does not use the last of it. Must be called about once a
-     * second, by one thread.
+     * Adapts to the free disk space. While that is scarce, files are merged only in this call, which an interrupt ends early. Must be
+     * called about once a second, by one thread.
      */
     public void followFreeSpace() {
         records.run(entered -> database.followFreeSpace());
@@ -297,10 +295,6 @@ public final class SharedRocks implements AutoCloseable {
                     },
                     former);
         });
-    }
-
-    InboxSpace inboxSpace() {
-        return inboxSpace;
     }
 
     /** Takes over the region, even if this fails. */

@@ -4,6 +4,7 @@ import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ReadView;
@@ -15,10 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /** One store of a {@link SharedRocks}, which owns its region. */
 final class SharedStore extends RegionStore {
+    /** Installing writes the entries of a {@link RegionFile} again, and RocksDB compresses them less. An estimate. */
+    private static final int INSTALLED_BYTES_PER_BYTE = 2;
+
     private final SharedRocks owner;
     private final long id;
     private final SnapshotInbox inbox;
     private volatile @Nullable InFiles measured;
+
+    /** The space that is promised to the latest snapshot. */
+    private volatile DiskBudget.@Nullable Claim incoming;
 
     /**
      * The part of a region that is in the files.
@@ -45,7 +52,10 @@ final class SharedStore extends RegionStore {
     @Override
     public SnapshotReceiver receive(SnapshotManifest manifest) {
         flush(); // If a crash lost a new store, the next start would delete its inbox.
-        return owner.inboxSpace().receive(inbox, manifest);
+        var receiver = ReservingReceiver.of(
+                inbox.receive(manifest), directory.budget(), (1 + INSTALLED_BYTES_PER_BYTE) * manifest.totalBytes());
+        incoming = receiver.claim();
+        return receiver;
     }
 
     @Override
@@ -56,7 +66,12 @@ final class SharedStore extends RegionStore {
                     + " the single file " + RegionFile.NAME + ": start the release that sent it, or a later one");
         }
         owner.replace(id, live, received.id(), next -> {
-            RegionFile.read(directory.resolve(inbox.pathOf(RegionFile.NAME)), next);
+            var claim = incoming;
+            RegionFile.read(directory.resolve(inbox.pathOf(RegionFile.NAME)), next, loadedBytes -> {
+                if (claim != null) {
+                    claim.set(Math.max(0, INSTALLED_BYTES_PER_BYTE * received.totalBytes() - loadedBytes));
+                }
+            });
             try (var view = next.view()) {
                 check.accept(view);
             }
@@ -95,5 +110,6 @@ final class SharedStore extends RegionStore {
     public void close() {
         stopReclaiming();
         live.close();
+        headroom.close();
     }
 }

@@ -4,17 +4,20 @@ import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.storage.CurrentFile;
 import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.DiskFiles;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -39,12 +42,14 @@ final class StoreDirectory implements AutoCloseable {
 
     private final Path root;
     private final Disk disk;
+    private final DiskBudget budget;
     private final AutoCloseable lock;
     private CurrentFile current;
 
     private StoreDirectory(Path root, Disk disk, AutoCloseable lock, CurrentFile current) {
         this.root = root;
         this.disk = disk;
+        this.budget = DiskBudget.of(root);
         this.lock = lock;
         this.current = current;
     }
@@ -115,6 +120,10 @@ final class StoreDirectory implements AutoCloseable {
         return disk;
     }
 
+    DiskBudget budget() {
+        return budget;
+    }
+
     /** The current RocksDB directory, which does not exist before the first start. */
     Path live() {
         return root.resolve(databaseName(current.number()));
@@ -128,6 +137,14 @@ final class StoreDirectory implements AutoCloseable {
     /** The directory for a checkpoint. The next start deletes directories with this prefix. */
     Path checkpoint(long snapshotId) {
         return root.resolve(CHECKPOINT_PREFIX + Long.toHexString(snapshotId));
+    }
+
+    /** Whether a checkpoint has links to the tables of a RocksDB directory. The snapshots of a shared database are only copies. */
+    static boolean hasCheckpointBeside(Path database) {
+        var siblings =
+                database.resolveSibling(".").toFile().listFiles((parent, name) -> name.startsWith(CHECKPOINT_PREFIX));
+        return siblings != null
+                && Arrays.stream(siblings).anyMatch(checkpoint -> !new File(checkpoint, RegionFile.NAME).exists());
     }
 
     /**
@@ -164,7 +181,7 @@ final class StoreDirectory implements AutoCloseable {
     /**
      * A new file that is deleted when it is closed. If the process ends before that, the next start deletes it.
      *
-     * @return null if a file of this size would leave less space free than merging files does
+     * @return null if the budget has no room for a copy of this size
      */
     @Nullable
     FileChannel temporaryFile(long bytes) {
@@ -187,9 +204,7 @@ final class StoreDirectory implements AutoCloseable {
     /** A name that the next start deletes; null in the same case as for {@link #temporaryFile}. */
     @Nullable
     Path temporaryPath(long bytes) {
-        return SpaceLimit.freeBytes(root) - bytes < SpaceLimit.LEFT_FREE_BYTES
-                ? null
-                : root.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
+        return budget.hasRoomForCopy(0, bytes) ? root.resolve(TEMPORARY_PREFIX + UUID.randomUUID()) : null;
     }
 
     /** Called when the state was opened successfully. From now on it must exist. Deletes leftovers of earlier runs. */

@@ -28,6 +28,11 @@
  * <p>After a crash before the third step, the inbox is still complete, and the installation is repeated. Other
  * leftovers are deleted at the next start.
  *
+ * <h2>Disk space</h2>
+ *
+ * <p>Write buffers, merges and snapshots ask the {@link io.raftkv.raft.storage.DiskBudget}, which the logs use, too. While space is
+ * scarce, {@code Merges} takes the merging of files from RocksDB, and does it in steps that fit.
+ *
  * <h2>Many stores in one database</h2>
  *
  * <p>{@link io.raftkv.server.store.rocksdb.SharedRocks} uses the same directory and column families, with these

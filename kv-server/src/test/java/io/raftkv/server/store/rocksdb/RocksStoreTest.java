@@ -103,7 +103,7 @@ class RocksStoreTest extends OrderedStoreContract {
     void keysAreMergedIntoASmallLevelOnlyWhileTheValuesAreElsewhere() throws RocksDBException {
         var database = RocksDatabase.open(temporary.resolve("levels"));
         try {
-            assumeTrue(database.hasSpaceToFlush(), "a nearly full disk keeps its settings");
+            assumeTrue(!database.merges().isScarce(), "a nearly full disk keeps its settings");
             long withValues = levelOfKeysAfterWriting(database, Space.KEYS, 10_000);
             assertThat(levelOfKeysAfterWriting(database, Space.REVISIONS, 100_000))
                     .isLessThan(withValues);
@@ -158,22 +158,19 @@ class RocksStoreTest extends OrderedStoreContract {
     @Test
     void reclaimingDoesNotLeaveFilesThatOverlapNoOtherToALaterMerge() throws RocksDBException {
         try (var store = RocksStore.open(temporary.resolve("moved"))) {
-            store.live().holdMerges();
-            try {
-                put(store, "a", "1");
-                store.flush();
-                try (var transaction = store.begin()) {
-                    transaction.delete(Space.META, bytes("a"));
-                    transaction.delete(Space.KEYS, bytes("b"));
-                    transaction.commit();
-                }
-
-                assertThat(store.reclaim()).isTrue();
-
-                assertThat(store.live().db().getLiveFilesMetaData()).isEmpty();
-            } finally {
-                store.live().resumeMerges();
+            store.live().db().setOptions(store.live().family(Space.META), RocksTuning.forSpace(true));
+            store.live().db().setOptions(store.live().family(Space.KEYS), RocksTuning.forSpace(true));
+            put(store, "a", "1");
+            store.flush();
+            try (var transaction = store.begin()) {
+                transaction.delete(Space.META, bytes("a"));
+                transaction.delete(Space.KEYS, bytes("b"));
+                transaction.commit();
             }
+
+            assertThat(store.reclaim()).isTrue();
+
+            assertThat(store.live().db().getLiveFilesMetaData()).isEmpty();
         }
     }
 
