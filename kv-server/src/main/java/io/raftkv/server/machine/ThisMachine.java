@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -50,6 +51,8 @@ public record ThisMachine(
         PeerClient peers,
         Tokens tokens,
         ObservedCalls observer) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ThisMachine.class);
 
     /**
      * The maximum size of a message between members: the largest request that any member may have accepted, plus what a
@@ -123,10 +126,7 @@ public record ThisMachine(
             try {
                 follow.run();
             } catch (RuntimeException e) {
-                LoggerFactory.getLogger(ThisMachine.class)
-                        .warn(
-                                "could not adapt the store to the free disk space, will try again cause={}",
-                                e.getMessage());
+                LOG.warn("could not adapt the store to the free disk space, will try again cause={}", e.getMessage());
             }
         };
         var unused = thread.scheduleWithFixedDelay(logged, 0, 1, TimeUnit.SECONDS);

@@ -75,12 +75,12 @@ interface Store {
 
         @Override
         public Running runClient(Url server, TlsConfig tls) {
-            var patience = Duration.ofMinutes(5);
+            var timeout = Duration.ofMinutes(5);
             try {
                 var client = new KvClient(KvClientConfig.of(server.toString())
                         .tls(tls)
-                        .dialTimeout(patience)
-                        .requestTimeout(patience));
+                        .dialTimeout(timeout)
+                        .requestTimeout(timeout));
                 var read =
                         CompletableFuture.runAsync(() -> client.get(Get.of("key")), task -> new Thread(task).start());
                 return new Running(read::isDone, client::close);

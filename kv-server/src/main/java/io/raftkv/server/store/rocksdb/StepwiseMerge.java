@@ -140,8 +140,7 @@ record StepwiseMerge(RocksDatabase database, ColumnFamilyHandle family, boolean 
             splits = Arrays.equals(first.largestKey(), splitUpTo) ? splits + 1 : 0;
             if (step.bytes() > preferredBytes() && step.overlapped().size() > 1 && splits < 2) {
                 splitUpTo = first.largestKey();
-                // RocksDB sees the size of a file one block late, so one with few blocks can only be split after each
-                // key.
+                // RocksDB sees a file's size one block late, so one with few blocks can only be split at each key.
                 if (run(Step.alone(List.of(first), level), splits == 0 ? first.size() / 4 : 1)) {
                     continue;
                 }
