@@ -153,14 +153,14 @@ public record OfflineRecovery(
         } catch (IOException | StorageException e) {
             boolean isFull = e instanceof StorageException.NoSpace || e.getCause() instanceof StorageException.NoSpace;
             throw new BackupException(
-                    "recovery failed while it worked in " + scratch + ": " + FileTrouble.reason(e)
-                            + (isFull && backup != null ? neededInAll() : ""),
+                    "recovery failed while it worked in " + scratch + ": "
+                            + (isFull && backup != null ? neededInAll(e) : FileTrouble.reason(e)),
                     e);
         }
     }
 
     /** For a copy of each log, and for the data: sorted, as a snapshot, and as the new store. */
-    private String neededInAll() {
+    private String neededInAll(Exception full) {
         try {
             long ofLogs = 0;
             long ofData = 0;
@@ -169,9 +169,10 @@ public record OfflineRecovery(
                 ofData = Math.max(ofData, StoppedMember.sizeOf(survivor, StoppedMember::isTable));
             }
             long bytes = ofLogs + 3 * ofData + 2 * StorageOptions.DEFAULTS.reserveBytes();
-            return "; all of the recovery needs about " + (bytes >> 20) + " MiB, or more if the values compress well";
+            return "the disk is too full; it needs about " + (bytes >> 20)
+                    + " MiB of free space, or more if the values compress well";
         } catch (IOException unknown) {
-            return "";
+            return FileTrouble.reason(full);
         }
     }
 

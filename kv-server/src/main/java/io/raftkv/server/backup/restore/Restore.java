@@ -87,9 +87,9 @@ public record Restore(
                 DiskBudget.of(dataDir).require("the restore", 0);
                 return writeParts();
             } catch (StorageException.NoSpace full) {
-                // Only the attempt shows how well the data compress.
+                // Only the attempt shows how well the data compress. The member must then have room for puts.
                 long neededBytes = Math.max(DataParts.sizeOf(source, any -> true), availableBytes)
-                        + StorageOptions.DEFAULTS.reserveBytes();
+                        + StorageOptions.DEFAULTS.reserveBytes() / 2 * 3;
                 throw new BackupException(
                         "the new data directory needs up to " + (neededBytes >> 20)
                                 + " MiB, but the disk of " + dataDir + " has " + (availableBytes >> 20)
