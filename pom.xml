@@ -35,14 +35,21 @@
   <modules>
     <module>raft-core/common</module>
     <module>raft-core</module>
+    <module>raft-core/testkit</module>
+    <module>raft-core/playback</module>
+    <module>raft-core/course</module>
     <module>raft-core/explorer</module>
     <module>kv-client</module>
+    <module>kv-client/kvctl</module>
     <module>kv-server</module>
+    <module>kv-server/cluster</module>
     <module>kv-server/junit</module>
     <module>jepsen-lite/checker</module>
     <module>jepsen-lite/model-checker</module>
     <module>jepsen-lite/interleavings</module>
     <module>jepsen-lite</module>
+    <module>jepsen-lite/lessons</module>
+    <module>jepsen-lite/selftest</module>
     <module>raft-core/exercises</module>
     <module>kv-server/distribution</module>
     <module>benchmarks</module>
@@ -68,7 +75,6 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.7.1</jline.version>
     <asm.version>9.11.1</asm.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -121,6 +127,11 @@
     <raftkv.test.names>false</raftkv.test.names>
     <!-- "none" in a module that is not a program of the archive. -->
     <raftkv.class-path.phase>package</raftkv.class-path.phase>
+    <!--
+      "package" in a module whose test classes other modules use. These depend on them in a profile "compiled-tests", because
+      -Dmaven.test.skip leaves no such jar.
+    -->
+    <raftkv.test-jar.phase>none</raftkv.test-jar.phase>
     <!-- For the steps of a module whose tests are all slow, which would start a JVM and print that it has found nothing. -->
     <raftkv.slow.test.phase>none</raftkv.slow.test.phase>
     <raftkv.slow.it.phase>none</raftkv.slow.it.phase>
@@ -188,6 +199,21 @@
       </dependency>
       <dependency>
         <groupId>io.raftkv</groupId>
+        <artifactId>raft-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>raft-playback</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>raft-course</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
         <artifactId>kv-client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -204,6 +230,31 @@
       <dependency>
         <groupId>io.raftkv</groupId>
         <artifactId>jepsen-lite-model-checker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>kvctl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>kv-server-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-lessons</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-selftest</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -241,11 +292,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jline</groupId>
-        <artifactId>jline</artifactId>
-        <version>${jline.version}</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
@@ -350,6 +396,19 @@
               </manifestEntries>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>shared-test-classes</id>
+              <phase>${raftkv.test-jar.phase}</phase>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <configuration>
+                <!-- Scripts take the jar in target for the module's own. -->
+                <outputDirectory>${project.build.directory}/test-jar</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -557,9 +616,6 @@
             <java>
               <includes>
                 <include>src/main/java/**/*.java</include>
-                <include>testkit/src/main/java/**/*.java</include>
-                <include>selftest/src/main/java/**/*.java</include>
-                <include>course/src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
               </includes>
               <palantirJavaFormat/>

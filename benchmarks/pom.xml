@@ -39,7 +39,6 @@
     <dependency>
       <groupId>io.raftkv</groupId>
       <artifactId>jepsen-lite</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

@@ -20,6 +20,7 @@
     <raftkv.test.order>reversealphabetical</raftkv.test.order>
     <!-- Each test runs a cluster of its own. With more at a time, the servers are too slow to be tested. -->
     <raftkv.it.jvms>1C</raftkv.it.jvms>
+    <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
   </properties>
 
   <dependencies>
@@ -42,6 +43,14 @@
     <dependency>
       <groupId>io.raftkv</groupId>
       <artifactId>raft-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-playback</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
@@ -80,6 +89,16 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-course</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>kvctl</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -124,12 +143,6 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>course/src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>selftest/src/main/resources</directory>
-      </resource>
-      <resource>
         <!-- What "jepsen-lite init" writes. -->
         <directory>examples/systems/etcd</directory>
         <targetPath>io/raftkv/jepsen/command/init</targetPath>
@@ -138,42 +151,12 @@
           <include>client.py</include>
         </includes>
       </resource>
-      <resource>
-        <!-- The lessons show their own source. -->
-        <directory>course/src/main/java</directory>
-        <includes>
-          <include>io/raftkv/jepsen/lesson/**/*.java</include>
-        </includes>
-      </resource>
-      <resource>
-        <!-- The page with the lessons looks like the explorer. -->
-        <directory>../raft-core/explorer/src/main/web</directory>
-        <includes>
-          <include>style.css</include>
-          <include>dom.js</include>
-          <include>source.js</include>
-        </includes>
-        <targetPath>io/raftkv/jepsen/lesson/show</targetPath>
-      </resource>
     </resources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <!-- The lessons and the self-tests are not the tester, but were released in its jar. -->
-            <id>source-roots</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>course/src/main/java</source>
-                <source>selftest/src/main/java</source>
-              </sources>
-            </configuration>
-          </execution>
           <execution>
             <!-- So that an IDE can navigate and debug the one-file Raft. It does not belong in the jar. -->
             <id>one-file-raft</id>
@@ -191,36 +174,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <executions>
-          <execution>
-            <id>lessons</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${raftkv.java}</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
-                <argument>--sun-misc-unsafe-memory-access=allow</argument>
-                <argument>-Dslf4j.internal.verbosity=ERROR</argument>
-                <argument>-Dlogback.configurationFile=logback-jepsen.xml</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>io.raftkv.jepsen.command.JepsenLite</argument>
-                <argument>lesson</argument>
-                <argument>--page=${project.build.directory}/lessons.html</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -258,7 +211,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- With the two modules that come with this library. -->
-          <sourcepath>src/main/java:checker/src/main/java:model-checker/src/main/java:course/src/main/java</sourcepath>
+          <sourcepath>src/main/java:checker/src/main/java:model-checker/src/main/java</sourcepath>
           <groups>
             <group>
               <title>Test</title>
@@ -266,7 +219,7 @@
             </group>
             <group>
               <title>Learn</title>
-              <packages>io.raftkv.jepsen.explore:io.raftkv.jepsen.lesson:io.raftkv.jepsen.lesson.clock:io.raftkv.jepsen.lesson.crdt:io.raftkv.jepsen.lesson.delivery:io.raftkv.jepsen.lesson.partition:io.raftkv.jepsen.lesson.session:io.raftkv.jepsen.lesson.transaction</packages>
+              <packages>io.raftkv.jepsen.explore</packages>
             </group>
             <group>
               <title>Internal</title>

@@ -12,10 +12,11 @@
 
   <artifactId>kv-client</artifactId>
   <name>kv-client</name>
-  <description>The Java client and the kvctl command, with the .proto files of the client API.</description>
+  <description>The Java client, with the .proto files of the client API.</description>
 
   <properties>
     <raftkv.module>io.raftkv.client</raftkv.module>
+    <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
   </properties>
 
   <dependencies>
@@ -48,13 +49,11 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
+    <!-- For the catalog of a backup, which only kvctl and kvutl read. -->
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -18,6 +18,7 @@
     <raftkv.module>io.raftkv.server</raftkv.module>
     <!-- Many tests wait for servers. -->
     <raftkv.test.jvms>1.5C</raftkv.test.jvms>
+    <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
   </properties>
 
   <dependencies>
@@ -100,6 +101,16 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>kvctl</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -17,6 +17,7 @@
   <properties>
     <raftkv.module>io.raftkv.raft</raftkv.module>
     <raftkv.test.order>reversealphabetical</raftkv.test.order>
+    <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
   </properties>
 
   <!-- Gson, HdrHistogram and Netty's compression are unused, but not excluded: Maven could then also take them from a user's own code. -->
@@ -206,15 +207,11 @@
 
   <build>
     <resources>
-      <!-- The explorer's page and the source that it shows, so that a recording can become a page. -->
-      <resource>
-        <directory>explorer/src/main/web</directory>
-        <targetPath>io/raftkv/raft/playback</targetPath>
-      </resource>
+      <!-- The source that pages show beside each step. In this jar, it is always that of the classes that ran. -->
       <resource>
         <!-- Not the core's own directory, which an IDE would then no longer compile. -->
         <directory>src/main/java</directory>
-        <targetPath>io/raftkv/raft/playback/source</targetPath>
+        <targetPath>META-INF/sources</targetPath>
         <includes>
           <include>io/raftkv/raft/core/*.java</include>
           <include>io/raftkv/raft/node/pipeline/Applier.java</include>
@@ -223,25 +220,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- They are not the library, but were released in its jar. -->
-            <id>source-roots</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>testkit/src/main/java</source>
-                <source>course/src/main/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
@@ -274,7 +252,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- With raft-common, which comes with this library, and without the generated classes. -->
-          <sourcepath>src/main/java:common/src/main/java:testkit/src/main/java:course/src/main/java:target/generated-sources/protobuf</sourcepath>
+          <sourcepath>src/main/java:common/src/main/java:target/generated-sources/protobuf</sourcepath>
           <excludePackageNames>*.proto</excludePackageNames>
           <groups>
             <group>
@@ -298,55 +276,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Mutation testing of the core by its own tests; see .ci/README.md. -->
-      <id>pit</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <version>1.30.2</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.pitest</groupId>
-                <artifactId>pitest-junit5-plugin</artifactId>
-                <version>1.2.3</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <targetClasses>${raftkv.pit.classes}</targetClasses>
-              <targetTests>io.raftkv.raft.core.*Test</targetTests>
-              <!-- The first one is slow and random, and the second one reads sources. -->
-              <excludedTestClasses>*.CoreSchedulePropertyTest,*.PaperTablesTest</excludedTestClasses>
-              <parseSurefireConfig>false</parseSurefireConfig>
-              <parseSurefireArgLine>false</parseSurefireArgLine>
-              <jvmArgs>
-                <jvmArg>-Xmx512m</jvmArg>
-                <jvmArg>-XX:+UseSerialGC</jvmArg>
-                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
-                <jvmArg>-Djqwik.database=target/jqwik-database-pit</jvmArg>
-              </jvmArgs>
-              <outputFormats>XML,HTML</outputFormats>
-              <!-- MutantsTest gives the class files of the mutants to the judge of the exercises. -->
-              <features>+export</features>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-      <properties>
-        <raftkv.pit.classes>io.raftkv.raft.core.*</raftkv.pit.classes>
-      </properties>
-    </profile>
-  </profiles>
 </project>

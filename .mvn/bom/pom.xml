@@ -74,6 +74,36 @@
         <artifactId>jepsen-lite</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>raft-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>raft-playback</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>raft-course</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>kvctl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>kv-server-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-lessons</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

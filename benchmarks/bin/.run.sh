@@ -3,7 +3,8 @@
 
 # shellcheck source=raft-core/launcher/start.sh
 . "$(dirname -- "$self")/../../raft-core/launcher/start.sh"
-raftkv_find_build benchmarks raft-core/common raft-core kv-client kv-server jepsen-lite/checker jepsen-lite/model-checker jepsen-lite || exit 1
+raftkv_find_build benchmarks raft-core/common raft-core raft-core/testkit raft-core/playback kv-client kv-server \
+  jepsen-lite/checker jepsen-lite/model-checker jepsen-lite || exit 1
 
 # RAFTKV_JAVA_OPTS is meant for the servers that are measured.
 java_options=''

@@ -46,7 +46,7 @@
     <!-- Only for the damaged copies with which the parsers are tested. -->
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>raft-core</artifactId>
+      <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
       <exclusions>
         <exclusion>

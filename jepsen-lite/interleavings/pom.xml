@@ -32,6 +32,21 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>kv-server-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>kvctl</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

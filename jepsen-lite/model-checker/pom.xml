@@ -28,8 +28,17 @@
       <artifactId>raft-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-course</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

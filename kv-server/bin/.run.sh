@@ -3,6 +3,12 @@
 
 # shellcheck source=raft-core/launcher/start.sh
 . "$(dirname -- "$self")/../../raft-core/launcher/start.sh"
+further_jars=''
+if [ -n "${raftkv_is_cluster:-}" ]; then
+  # First, because this may build the server, too.
+  raftkv_find_build kv-server/cluster raft-core/common raft-core raft-core/testkit raft-core/playback kv-client kv-server || exit 2
+  further_jars=:$class_path
+fi
 raftkv_find_build kv-server raft-core/common raft-core kv-client || exit 2
 raftkv_find_cache
 
@@ -92,6 +98,7 @@ train() (
 raftkv_provide_archive "$archive" train
 
 raftkv_exec_server() { # FLAG... -- CLASS ARGUMENT...
+  class_path=$class_path$further_jars # the archive allows further jars only at the end
   # The archive has the project's core.
   if ! raftkv_use_other_core && [ -n "$cache" ] && [ -e "$cache/$archive" ]; then
     set -- "$use_flag=$cache/$archive" "$@"

@@ -49,15 +49,21 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${root}/raft-core/course/target/class-path</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>raft-course.class-path</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${root}/raft-core/exercises/target/class-path</source>
       <outputDirectory>lib</outputDirectory>
       <destName>raft-exercises.class-path</destName>
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${root}/kv-client/target/class-path</source>
+      <source>${root}/kv-client/kvctl/target/class-path</source>
       <outputDirectory>lib</outputDirectory>
-      <destName>kv-client.class-path</destName>
+      <destName>kvctl.class-path</destName>
       <fileMode>0644</fileMode>
     </file>
     <file>
@@ -67,9 +73,15 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${root}/jepsen-lite/target/class-path</source>
+      <source>${root}/kv-server/cluster/target/class-path</source>
       <outputDirectory>lib</outputDirectory>
-      <destName>jepsen-lite.class-path</destName>
+      <destName>kv-server-cluster.class-path</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${root}/jepsen-lite/selftest/target/class-path</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>jepsen-lite-selftest.class-path</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>
@@ -222,8 +234,8 @@
         <include>benchmarks/plots/**</include>
         <include>benchmarks/results/**</include>
         <include>jepsen-lite/README.md</include>
-        <include>jepsen-lite/course</include>
-        <include>jepsen-lite/course/README.md</include>
+        <include>jepsen-lite/lessons</include>
+        <include>jepsen-lite/lessons/README.md</include>
         <include>jepsen-lite/docs/**</include>
         <include>jepsen-lite/examples/README.md</include>
         <include>jepsen-lite/examples/ci/github-go.yml</include>
@@ -301,9 +313,8 @@
         <include>kv-client/src/main/java/io</include>
         <include>kv-client/src/main/java/io/raftkv</include>
         <include>kv-client/src/main/java/io/raftkv/client</include>
-        <include>kv-client/src/main/java/io/raftkv/client/ctl</include>
-        <include>kv-client/src/main/java/io/raftkv/client/ctl/diagnose</include>
-        <include>kv-client/src/main/java/io/raftkv/client/ctl/diagnose/Problem.java</include>
+        <include>kv-client/src/main/java/io/raftkv/client/internal</include>
+        <include>kv-client/src/main/java/io/raftkv/client/internal/Problem.java</include>
         <include>kv-client/src/test</include>
         <include>kv-client/src/test/java</include>
         <include>kv-client/src/test/java/io</include>
@@ -353,13 +364,18 @@
         <include>raft-core/src/test/java/io</include>
         <include>raft-core/src/test/java/io/raftkv</include>
         <include>raft-core/src/test/java/io/raftkv/raft</include>
-        <include>raft-core/src/test/java/io/raftkv/raft/core/**</include>
         <include>raft-core/src/test/java/io/raftkv/raft/example/**</include>
         <include>raft-core/testkit</include>
         <include>raft-core/testkit/README.md</include>
         <include>raft-core/testkit/src</include>
         <include>raft-core/testkit/src/main</include>
         <include>raft-core/testkit/src/main/java/**</include>
+        <include>raft-core/testkit/src/test</include>
+        <include>raft-core/testkit/src/test/java</include>
+        <include>raft-core/testkit/src/test/java/io</include>
+        <include>raft-core/testkit/src/test/java/io/raftkv</include>
+        <include>raft-core/testkit/src/test/java/io/raftkv/raft</include>
+        <include>raft-core/testkit/src/test/java/io/raftkv/raft/core/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -28,12 +28,11 @@
   <dependencies>
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>kv-server</artifactId>
+      <artifactId>kv-server-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>jepsen-lite</artifactId>
-      <version>${project.version}</version>
+      <artifactId>jepsen-lite-selftest</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
@@ -106,9 +105,32 @@
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-Dslf4j.internal.verbosity=ERROR</argument>
                 <argument>-cp</argument>
-                <argument>target/classes${path.separator}target/lib/*${path.separator}../target/lib/*</argument>
+                <argument>target/classes${path.separator}target/lib/*</argument>
                 <argument>io.raftkv.raft.explorer.build.PageBuild</argument>
                 <argument>.</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lessons</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${raftkv.java}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
+                <argument>--sun-misc-unsafe-memory-access=allow</argument>
+                <argument>-Dslf4j.internal.verbosity=ERROR</argument>
+                <argument>-Dlogback.configurationFile=logback-jepsen.xml</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.raftkv.jepsen.command.JepsenLite</argument>
+                <argument>lesson</argument>
+                <argument>--page=${root}/jepsen-lite/target/lessons.html</argument>
               </arguments>
             </configuration>
           </execution>

@@ -18,14 +18,13 @@
   <properties>
     <skipTests>${raftkv.skip.product}</skipTests>
     <raftkv.module>io.raftkv.junit</raftkv.module>
-    <raftkv.class-path.phase>none</raftkv.class-path.phase>
   </properties>
 
   <dependencies>
     <!-- Optional, so that its gRPC and Netty never meet those of the application. Its other jars are inside this one. -->
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>kv-server</artifactId>
+      <artifactId>kv-server-cluster</artifactId>
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
@@ -65,35 +64,22 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <?m2e ignore?>
-            <id>server</id>
+            <id>runtime-class-path</id>
             <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
             <configuration>
               <outputDirectory>${project.build.outputDirectory}/META-INF/raft-kv</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>../target/lib</directory>
-                  <excludes>
-                    <exclude>rocksdbjni-*</exclude>
-                    <!-- 5 MB that a server never loads: Google's APIs, and metrics in protobuf. -->
-                    <exclude>proto-google-common-protos-*</exclude>
-                    <exclude>prometheus-metrics-exposition-formats-*</exclude>
-                  </excludes>
-                </resource>
-                <resource>
-                  <directory>../target</directory>
-                  <includes>
-                    <include>kv-server-${project.version}.jar</include>
-                    <include>class-path</include>
-                  </includes>
-                </resource>
-              </resources>
+              <!-- Beside RocksDB, 5 MB that a server never loads: Google's APIs, and metrics in protobuf. -->
+              <excludeArtifactIds>rocksdbjni,proto-google-common-protos,prometheus-metrics-exposition-formats</excludeArtifactIds>
+            </configuration>
+          </execution>
+          <execution>
+            <id>names-of-jars</id>
+            <phase>prepare-package</phase>
+            <configuration>
+              <outputFile>${project.build.outputDirectory}/META-INF/raft-kv/class-path</outputFile>
             </configuration>
           </execution>
         </executions>

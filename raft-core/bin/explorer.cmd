@@ -32,10 +32,10 @@ echo With --print, prints the path of its file instead.
 exit /b 0
 
 :build
-call "%bin%..\launcher\start.cmd" raft-core/explorer raft-core/common raft-core
+call "%bin%..\launcher\start.cmd" raft-core/explorer raft-core/common raft-core raft-core/testkit raft-core/playback raft-core/course
 if errorlevel 1 exit /b 2
 set "page=%root%\raft-core\explorer\target\page\explorer.html"
-if not exist "%page%" "%java%" %flags% -cp "%class_path%;%root%\raft-core\target\lib\*" io.raftkv.raft.explorer.build.PageBuild "%root%\raft-core\explorer" 1>&2
+if not exist "%page%" "%java%" %flags% -cp "%class_path%" io.raftkv.raft.explorer.build.PageBuild "%root%\raft-core\explorer" 1>&2
 if not exist "%page%" exit /b 2
 if defined lesson set "page=%root%\raft-core\explorer\target\page\lessons\%lesson%.html"
 if exist "%page%" goto show

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
+      <artifactId>raft-course</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
       <artifactId>jepsen-lite-model-checker</artifactId>
     </dependency>
     <dependency>
@@ -41,7 +45,6 @@
     <dependency>
       <groupId>io.raftkv</groupId>
       <artifactId>jepsen-lite</artifactId>
-      <version>${project.version}</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -165,7 +168,7 @@
                   </includes>
                 </resource>
                 <resource>
-                  <directory>../src/test/java</directory>
+                  <directory>../testkit/src/test/java</directory>
                   <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
                   <includes>
                     <include>io/raftkv/raft/core/*.java</include>

@@ -29,14 +29,7 @@
   <dependencies>
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>raft-core</artifactId>
-      <exclusions>
-        <!-- The page uses only packages that need nothing but java.base. -->
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>raft-course</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

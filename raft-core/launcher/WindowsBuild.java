@@ -44,12 +44,9 @@ final class WindowsBuild {
     }
 
     private static boolean isOutdated(Path stamp, Path root, List<String> modules) throws IOException {
-        var sources = new ArrayList<>(
-                List.of("pom.xml", "raft-core/explorer/src/main/web", "raft-core/src/test/java/io/raftkv/raft/core"));
+        var sources = new ArrayList<>(List.of("pom.xml"));
         for (String module : modules) {
-            for (String part : List.of("/pom.xml", "/src/main", "/testkit/src/main", "/course/src/main", "/selftest/src/main")) {
-                sources.add(module + part);
-            }
+            sources.addAll(List.of(module + "/pom.xml", module + "/src/main"));
         }
         sources.removeIf(source -> !Files.exists(root.resolve(source)));
         long built = stamp.toFile().lastModified();

@@ -76,24 +76,19 @@ raftkv_is_built() {
 }
 
 # Whether a source is newer than a file. An installation without sources is never outdated. Arguments: the file, the modules.
-raftkv_is_outdated() (
+raftkv_is_outdated() {
+  [ -n "$(raftkv_newer_sources "$@")" ]
+}
+
+raftkv_newer_sources() (
   built=$1
   shift
+  cd "$raftkv_root" && [ -d "$1/src/main" ] || exit 0
   for module do
     shift
-    [ -d "$raftkv_root/$module/src/main" ] || exit
-    set -- "$@" "$raftkv_root/$module/pom.xml" "$raftkv_root/$module/src/main"
-    set -- "$@" "$raftkv_root/$module/testkit/src/main" "$raftkv_root/$module/course/src/main" # further source roots, if it has them
-    set -- "$@" "$raftkv_root/$module/selftest/src/main"
-    case $module in
-      raft-core) set -- "$@" "$raftkv_root/raft-core/explorer/src/main/web" ;; # its jar contains the explorer's page
-      raft-core/exercises) # and theirs these tests, pages and node libraries
-        set -- "$@" "$raftkv_root/raft-core/src/test/java/io/raftkv/raft/core" "$raftkv_root/$module/raft"
-        set -- "$@" "$raftkv_root"/jepsen-lite/examples/java/*.java "$raftkv_root/raft-core/docs/book" "$raftkv_root/jepsen-lite/examples/go/node.go"
-        ;;
-    esac
+    set -- "$@" "$module/pom.xml" "$module/src/main"
   done
-  [ -n "$(find "$raftkv_root/pom.xml" "$@" -newer "$built" 2>/dev/null)" ]
+  find pom.xml "$@" -newer "$built" 2>/dev/null || true
 )
 
 # Whether a process runs one of these modules. It loads classes when it needs them, so its jars must not change.
@@ -110,22 +105,33 @@ raftkv_build() {
   if raftkv_is_built "$1" && ! raftkv_is_outdated "$jar" "$@"; then
     return 0
   fi
-  result=0
-  raftkv_recompile || result=$?
-  case $result in
-    0) ;;
-    3) raftkv_say "the build failed, see above" && return 1 ;;
-    # Maven does not write a jar again if its content is the same.
-    *) raftkv_maven "$1" && raftkv_is_built "$1" && touch "$jar" ;;
-  esac
+  if [ -n "$jar" ] && [ "$1" != raft-core ] &&
+    ! raftkv_newer_sources "$jar" "$@" | grep -qv '^raft-core/src/main/java/io/raftkv/raft/core'; then
+    raftkv_replace_core && return 0 || [ "$?" -eq 3 ] || return 1
+  fi
+  # Maven does not write a jar again if its content is the same.
+  raftkv_maven "$1" && raftkv_is_built "$1" && touch "$jar"
 }
 
-# Updates an earlier build without Maven. Returns 3 if the sources do not compile, and any other failure if Maven is needed.
-raftkv_recompile() {
-  [ -n "$jar" ] && [ -f "$raftkv_root/raft-core/launcher/Recompile.java" ] || return 1
-  raftkv_say "compiling what has changed"
-  "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$raftkv_root/raft-core/launcher/Recompile.java" "$raftkv_root" "$jar" >&2
-}
+# After an edit of the core, builds only raft-core, and gives the module its jar. Returns 3 if the other modules must be compiled
+# again, because they would not fit the core's public classes any more.
+raftkv_replace_core() (
+  copy=$(printf %s "$target"/lib/raft-core-[0-9]*.jar)
+  original=$raftkv_root/raft-core/target/${copy##*/}
+  [ -f "$copy" ] && [ -f "$original" ] || exit 3
+  if raftkv_is_outdated "$original" raft-core raft-core/common; then
+    raftkv_maven raft-core && touch "$original" || exit 1
+  fi
+  signatures=$(raftkv_signatures_of_core "$copy")
+  [ -n "$signatures" ] && [ "$signatures" = "$(raftkv_signatures_of_core "$original")" ] || exit 3
+  cp "$original" "$copy" && touch "$jar"
+)
+
+raftkv_signatures_of_core() ( # JAR
+  tools=$(dirname -- "$(raftkv_follow_links "$java")")
+  "$tools/jar" -tf "$1" | sed -n 's|^\(io/raftkv/raft/core/.*\)\.class$|\1|p' | sort |
+    xargs "$tools/javap" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -protected -constants -cp "$1" | sed -n '/^public /,/^}/p'
+)
 
 # Builds a module and those that it uses. Shows each long step, and keeps all that Maven prints in a file.
 raftkv_maven() (

@@ -22,7 +22,7 @@ TOOLS = Path("target/manual-tools")
 WORK = Path("target/manual-build")
 SITE = Path("target/manual")
 LIBRARIES = ["raft-core", "kv-client", "jepsen-lite"]
-SOURCE_ROOTS = [".", "common", "testkit", "course", "selftest", "checker", "model-checker"]
+SOURCE_ROOTS = [".", "common", "testkit", "course", "lessons", "checker", "model-checker"]
 BOOK = Path("raft-core/docs/book")
 LESSON = re.compile(r"!\[(.*)]\(lessons/([\w-]+)\.png\)\n\n```sh\nraft-core/bin/explorer \2\n```")
 MARKDOWN = MarkdownIt("commonmark").enable(["table", "strikethrough"])
@@ -129,7 +129,7 @@ def build_javadoc(javadoc: str, java_version: int) -> Path:
     bodies = (re.split("</?body>|<h1>Internal", file.read_text())[1].replace("h1>", "h3>") for file in overviews)
     overview = "".join(f"<h2>{library}</h2>{body}" for library, body in zip(LIBRARIES, bodies))
     (WORK / "overview.html").write_text(f"<body>{overview}</body>")
-    jars = ["jepsen-lite/target/classes", *Path("jepsen-lite/target/lib").glob("*.jar"), *TOOLS.glob("junit/*.jar")]
+    jars = [*Path("jepsen-lite/selftest/target/lib").glob("*.jar"), "raft-core/course/target/classes", *TOOLS.glob("junit/*.jar")]
     command = [javadoc, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-quiet", "-Xdoclint:none", "-notimestamp"]
     command += ["-d", WORK / "api", "-cp", ":".join(map(str, jars)), "-overview", WORK / "overview.html"]
     command += ["-windowtitle", "raft-kv", "-header", '<a style="color: white" href="{@docRoot}/../index.html">Manual</a>']

@@ -163,5 +163,5 @@ nav:
       - raft-core/docs/contributing.md
       - raft-core/testkit/README.md
       - raft-core/course/README.md
-      - The sources of the lessons: jepsen-lite/course/README.md
+      - The sources of the lessons: jepsen-lite/lessons/README.md
       - Licences of this site: licences.html

@@ -36,14 +36,6 @@ class PackageDependenciesTest {
                     "org.jspecify..");
 
     @ArchTest
-    static final ArchRule onlyCommandsKnowTheLessons = noClasses()
-            .that()
-            .resideOutsideOfPackages("io.raftkv.jepsen.lesson..", "io.raftkv.jepsen.command..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.raftkv.jepsen.lesson..");
-
-    @ArchTest
     static final ArchRule historiesKnowOnlyThemselves = noClasses()
             .that()
             .resideInAPackage("io.raftkv.jepsen.history..")
@@ -74,15 +66,7 @@ class PackageDependenciesTest {
                     "os", "net", "real", "system", "node", "run", "campaign", "shrink", "report", "nemesis", "process"))
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(packages("etcd", "sim", "sequence", "selftest"));
-
-    @ArchTest
-    static final ArchRule testerWorksWithoutTheSelfTests = noClasses()
-            .that()
-            .resideOutsideOfPackages(packages("sequence", "selftest"))
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(packages("sequence", "selftest"));
+            .resideInAnyPackage(packages("etcd", "sim"));
 
     @ArchTest
     static final ArchRule packagesFormNoCycle =

@@ -14,6 +14,7 @@ class SlowModulesTest {
     @ParameterizedTest
     @CsvSource({
         "., IT.java",
+        "selftest, IT.java",
         "interleavings, Test.java",
         "model-checker, Test.java",
         "../raft-core/exercises, Test.java"

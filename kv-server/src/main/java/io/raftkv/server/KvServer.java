@@ -1,6 +1,6 @@
 package io.raftkv.server;
 
-import io.raftkv.client.ctl.Commit;
+import io.raftkv.client.internal.Commit;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.ListenException;

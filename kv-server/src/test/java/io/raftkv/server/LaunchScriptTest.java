@@ -72,7 +72,7 @@ class LaunchScriptTest {
         copy(Path.of("bin"), "kv-server/bin", "kv-server", "kvutl", ".run.sh");
         copy(Path.of("../kv-client/bin"), "kv-client/bin", "kvctl");
         copy(Path.of("../raft-core/launcher"), "raft-core/launcher", "start.sh", "java.sh", "build.sh", "cache.sh");
-        for (var module : List.of("kv-client", "kv-server")) {
+        for (var module : List.of("kv-client/kvctl", "kv-server")) {
             Files.createDirectories(installation.resolve(module + "/target/lib"));
             Files.createFile(jar(module));
         }
@@ -124,12 +124,12 @@ class LaunchScriptTest {
     void installationSaysWhichJarsAProgramLoads() throws Exception {
         useJarsInOneDirectory();
         var lib = installation.resolve("lib");
-        Files.writeString(lib.resolve("kv-client.class-path"), "lib/netty.jar:lib/grpc.jar");
+        Files.writeString(lib.resolve("kvctl.class-path"), "lib/netty.jar:lib/grpc.jar");
 
         assertThat(run(List.of(), "kv-client/bin/kvctl"))
                 .last()
                 .asString()
-                .contains(" -cp " + lib.resolve("kv-client-1.jar") + ":" + lib.resolve("netty.jar") + ":"
+                .contains(" -cp " + lib.resolve("kvctl-1.jar") + ":" + lib.resolve("netty.jar") + ":"
                         + lib.resolve("grpc.jar") + " ");
     }
 
@@ -151,7 +151,7 @@ class LaunchScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"kv-server/bin/kv-server, kv-server", "kv-client/bin/kvctl, kv-client"})
+    @CsvSource({"kv-server/bin/kv-server, kv-server", "kv-client/bin/kvctl, kv-client/kvctl"})
     void changedSourcesAreBuiltOnce(String script, String module) throws Exception {
         writeSources();
         Files.setLastModifiedTime(jar(module), LONG_AGO);
@@ -166,8 +166,8 @@ class LaunchScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft-core/common", "raft-core/testkit", "raft-core/course"})
-    void changeInAnySourceRootIsBuilt(String root) throws Exception {
+    @ValueSource(strings = {"raft-core/common", "raft-core", "kv-client"})
+    void changeInAnyUsedModuleIsBuilt(String root) throws Exception {
         writeSources();
         var source = Files.createDirectories(installation.resolve(root + "/src/main"));
         try (var files = Files.walk(installation)) {
@@ -199,7 +199,7 @@ class LaunchScriptTest {
     @ValueSource(strings = {"kv-server/bin/kv-server", "kv-server/bin/kvutl", "kv-client/bin/kvctl"})
     void installationWithoutSourcesIsNeverBuilt(String script) throws Exception {
         Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
-        Files.setLastModifiedTime(jar("kv-client"), LONG_AGO);
+        Files.setLastModifiedTime(jar("kv-client/kvctl"), LONG_AGO);
 
         assertThat(run(List.of(), script)).isNotEmpty().noneMatch(call -> call.startsWith("mvn"));
     }
@@ -392,7 +392,7 @@ class LaunchScriptTest {
 
     private void writeSources() throws IOException {
         Files.createFile(installation.resolve("pom.xml"));
-        for (var module : List.of("raft-core/common", "raft-core", "kv-client", "kv-server")) {
+        for (var module : List.of("raft-core/common", "raft-core", "kv-client", "kv-client/kvctl", "kv-server")) {
             Files.createDirectories(installation.resolve(module + "/src/main"));
             Files.createFile(installation.resolve(module + "/pom.xml"));
         }
@@ -400,14 +400,14 @@ class LaunchScriptTest {
 
     private void useJarsInOneDirectory() throws IOException {
         var lib = Files.createDirectory(installation.resolve("lib"));
-        for (var module : List.of("kv-client", "kv-server")) {
+        for (var module : List.of("kv-client/kvctl", "kv-server")) {
             Files.move(jar(module), lib.resolve(jar(module).getFileName()));
-            Files.writeString(lib.resolve(module + ".class-path"), "lib/netty.jar");
+            Files.writeString(lib.resolve(Path.of(module).getFileName() + ".class-path"), "lib/netty.jar");
         }
     }
 
     private Path jar(String module) {
-        return installation.resolve(module + "/target/" + module + "-1.jar");
+        return installation.resolve(module + "/target/" + Path.of(module).getFileName() + "-1.jar");
     }
 
     private void program(String name, String text) throws IOException {

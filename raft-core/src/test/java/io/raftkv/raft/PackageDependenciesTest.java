@@ -62,28 +62,19 @@ class PackageDependenciesTest {
             UUID.class.getName());
 
     @ArchTest
-    static final ArchRule theAlgorithmUsesOnlyItselfAndPureJava = classes()
-            .that()
-            .resideInAPackage("io.raftkv.raft.core..")
-            .should()
-            .onlyDependOnClassesThat(resideInAPackage("io.raftkv.raft.core..")
-                    .or(resideInAnyPackage(PURE_JAVA)
-                            .and(describe("start no thread and draw no unseeded random numbers", isPure())))
-                    .or(describe("are Duration", type -> type.isEquivalentTo(Duration.class)))
-                    .or(describe("are primitive or arrays of them", PackageDependenciesTest::isPrimitiveAtHeart)))
-            .allowEmptyShould(true);
+    static final ArchRule theAlgorithmUsesOnlyItselfAndPureJava = usesOnlyTheAlgorithmAndPureJava("io.raftkv.raft.core..");
 
-    /** The explorer runs this package in a browser. */
-    @ArchTest
-    static final ArchRule theWorldOfPlainValuesUsesOnlyTheAlgorithmAndPureJava = classes()
-            .that()
-            .resideInAPackage("io.raftkv.raft.world..")
-            .should()
-            .onlyDependOnClassesThat(resideInAnyPackage("io.raftkv.raft.world..", "io.raftkv.raft.core..")
-                    .or(resideInAnyPackage(PURE_JAVA)
-                            .and(describe("start no thread and draw no unseeded random numbers", isPure())))
-                    .or(describe("are Duration", type -> type.isEquivalentTo(Duration.class)))
-                    .or(describe("are primitive or arrays of them", PackageDependenciesTest::isPrimitiveAtHeart)));
+    static ArchRule usesOnlyTheAlgorithmAndPureJava(String packageName) {
+        return classes()
+                .that()
+                .resideInAPackage(packageName)
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(packageName, "io.raftkv.raft.core..")
+                        .or(resideInAnyPackage(PURE_JAVA)
+                                .and(describe("start no thread and draw no unseeded random numbers", isPure())))
+                        .or(describe("are Duration", type -> type.isEquivalentTo(Duration.class)))
+                        .or(describe("are primitive or arrays of them", PackageDependenciesTest::isPrimitiveAtHeart)));
+    }
 
     @ArchTest
     static final ArchRule theAlgorithmReadsNoClock = noClasses()

@@ -1,7 +1,8 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.client.ctl.BadUsage;
-import io.raftkv.client.ctl.Commit;
+import java.util.ServiceLoader;
+import io.raftkv.common.command.BadUsage;
+import io.raftkv.client.internal.Commit;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.report.ServeCommand;
@@ -60,10 +61,10 @@ public final class JepsenLite {
     }
 
     /** Runs the command. The exit code is 0 if everything is good, 1 for a violation, and 2 for anything else. */
-    static int run(String[] args, PrintStream out, PrintStream err) {
+    public static int run(String[] args, PrintStream out, PrintStream err) {
         var output = new PrintWriter(out, true, StandardCharsets.UTF_8);
         var errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
-        return new CommandLine(new JepsenLite())
+        var command = new CommandLine(new JepsenLite())
                 .addSubcommand(new ListCommand())
                 .addSubcommand(new RunCommand())
                 .addSubcommand(new InitCommand())
@@ -71,9 +72,9 @@ public final class JepsenLite {
                 .addSubcommand(new ReplayCommand())
                 .addSubcommand(new ShrinkCommand())
                 .addSubcommand(new CheckCommand())
-                .addSubcommand(new ServeCommand())
-                .addSubcommand(new LessonCommand())
-                .registerConverter(Duration.class, Quantities::duration)
+                .addSubcommand(new ServeCommand());
+        ServiceLoader.load(Subcommand.class).forEach(command::addSubcommand);
+        return command.registerConverter(Duration.class, Quantities::duration)
                 .setExpandAtFiles(false)
                 .setOut(output)
                 .setErr(errors)

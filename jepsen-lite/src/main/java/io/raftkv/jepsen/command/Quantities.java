@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.client.ctl.format.Sizes;
+import io.raftkv.common.command.Sizes;
 import io.raftkv.common.FlagDuration;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

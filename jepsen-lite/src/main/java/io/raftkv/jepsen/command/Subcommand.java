@@ -12,8 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A subcommand of {@link JepsenLite}, whose result is the exit code. */
-abstract class Subcommand implements Callable<Integer> {
+/** A subcommand of {@link JepsenLite}, whose result is the exit code. Another jar adds one as a provider of this service. */
+public abstract class Subcommand implements Callable<Integer> {
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -22,7 +22,7 @@ abstract class Subcommand implements Callable<Integer> {
         return spec.commandLine();
     }
 
-    final PrintWriter out() {
+    public final PrintWriter out() {
         return command().getOut();
     }
 
@@ -30,7 +30,7 @@ abstract class Subcommand implements Callable<Integer> {
         return command().getErr();
     }
 
-    final ParameterException badUsage(String message) {
+    public final ParameterException badUsage(String message) {
         return new ParameterException(command(), message);
     }
 

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.raftkv.client.ctl.Commit;
+import io.raftkv.client.internal.Commit;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.net;
 
+import java.time.Duration;
 import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.Program;
@@ -221,7 +222,7 @@ public final class ProxyNetwork implements ProcessNetwork {
     public boolean hasDegraded() {
         boolean hasDegraded = false;
         for (Wire wire : betweenServers()) { // asks all, so that none reports an earlier connection next time
-            hasDegraded |= wire.pollUse() && !wire.conditions().equals(LinkConditions.GOOD);
+            hasDegraded |= wire.pollUse() && !wire.conditions().equals(Wire.Conditions.GOOD);
         }
         return hasDegraded;
     }
@@ -230,7 +231,7 @@ public final class ProxyNetwork implements ProcessNetwork {
     public void setConditions(Function<Link, LinkConditions> conditions) {
         wires.forEach((link, wire) -> {
             if (link.from() > 0 && link.to() > 0) {
-                wire.setConditions(conditions.apply(link));
+                wire.setConditions(onWire(conditions.apply(link)));
             }
         });
     }
@@ -251,7 +252,7 @@ public final class ProxyNetwork implements ProcessNetwork {
         if (conditions.lossPercent() == ALL_IS_LOST) {
             wire.cut();
         } else {
-            wire.setConditions(conditions);
+            wire.setConditions(onWire(conditions));
             wire.mend();
         }
     }
@@ -277,5 +278,15 @@ public final class ProxyNetwork implements ProcessNetwork {
     @Override
     public void close() {
         proxy.close();
+    }
+
+    /** A real connection has the delay of a good link by itself. */
+    public static Wire.Conditions onWire(LinkConditions link) {
+        boolean isDelayed = !link.maxDelay().equals(LinkConditions.GOOD.maxDelay());
+        return new Wire.Conditions(
+                isDelayed ? link.minDelay() : Duration.ZERO,
+                isDelayed ? link.maxDelay() : Duration.ZERO,
+                link.lossPercent(),
+                link.bytesPerSecond());
     }
 }

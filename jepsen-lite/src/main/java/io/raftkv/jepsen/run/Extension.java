@@ -9,7 +9,7 @@ import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** Optional checks of one particular server. This project's are in the source root {@code selftest}; the tester works without them. */
+/** Optional checks of one particular server. This project's are in the module {@code selftest}; the tester works without them. */
 @Internal
 public interface Extension {
     /** A point of a run at which checks can be added. Each kind of world defines its own, with access to its servers. */

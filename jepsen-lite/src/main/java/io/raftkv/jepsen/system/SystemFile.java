@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.system;
 
-import io.raftkv.client.ctl.apply.YamlFile;
-import io.raftkv.client.ctl.apply.YamlValue;
+import io.raftkv.common.command.YamlFile;
+import io.raftkv.common.command.YamlValue;
 import io.raftkv.common.FlagDuration;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;

@@ -117,18 +117,6 @@ class JepsenLiteTest extends CommandTest {
     }
 
     @Test
-    void aCheckIsListedAndRunsWithAnySeedIfItIsSelected() {
-        assertThat(run("list")).isZero();
-        assertThat(text(out)).contains("crash-points", "catch-up");
-
-        assertThat(run("run", "--time=3s", "--checks=catch-up", "--report=" + directory))
-                .isZero();
-        assertThat(directory.resolve("junit.xml")).content().contains("good: catch-up", "--checks catch-up");
-        assertThat(run("run", "--time=3s", "--checks=operator")).isEqualTo(2);
-        assertThat(run("run", "--time=3s", "--checks=ketchup")).isEqualTo(2);
-    }
-
-    @Test
     @Tag("slow")
     void aSimulatedSearchShrinksItsFailureAndReportsToCi() {
         assertThat(run("run", "--within=1h", "--workload=set", "--nemesis=disk-lost-writes", "--report=" + directory))

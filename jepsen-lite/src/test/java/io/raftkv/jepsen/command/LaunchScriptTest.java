@@ -36,8 +36,8 @@ class LaunchScriptTest {
     void namesOfFilesAreReadAsUtf8WithoutALocaleAndOtherVariablesStay() throws IOException, InterruptedException {
         copy(Path.of("bin"), "jepsen-lite/bin", "jepsen-lite");
         copy(Path.of("../raft-core/launcher"), "raft-core/launcher", "start.sh", "java.sh", "build.sh", "cache.sh");
-        Files.createDirectories(installation.resolve("jepsen-lite/target/lib"));
-        Files.createFile(installation.resolve("jepsen-lite/target/jepsen-lite-1.jar"));
+        Files.createDirectories(installation.resolve("jepsen-lite/selftest/target/lib"));
+        Files.createFile(installation.resolve("jepsen-lite/selftest/target/jepsen-lite-selftest-1.jar"));
         Path java = Files.createDirectories(installation.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, JAVA);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -20,7 +20,6 @@ import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.raft.sim.Fault.BadClients.Kind;
-import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.server.faults.Proxy;
 import io.raftkv.server.faults.Wire;
 import java.io.IOException;
@@ -154,7 +153,7 @@ class ClientMemoryIT {
             return port;
         }
         var wire = new Wire();
-        wire.setConditions(LinkConditions.GOOD.withDelays(roundTrip.dividedBy(2), roundTrip.dividedBy(2)));
+        wire.setConditions(Wire.Conditions.delayedBy(roundTrip.dividedBy(2)));
         var proxy = new Proxy();
         temp.atEnd(proxy::close);
         var target = new InetSocketAddress(ServerLocation.LOOPBACK, port);

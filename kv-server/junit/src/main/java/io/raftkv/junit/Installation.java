@@ -118,11 +118,7 @@ record Installation(Path directory, String classPath, String advice) {
                     .findFirst()
                     .orElseThrow();
             Path rocksDb = findRocksDb(testedRocksDb, Installation.class.getClassLoader());
-            var jars = new ArrayList<Path>();
-            try (var server = Files.newDirectoryStream(inside, "kv-server-*.jar")) {
-                jars.add(server.iterator().next());
-            }
-            names.stream().map(inside::resolve).filter(Files::exists).forEach(jars::add);
+            var jars = names.stream().map(inside::resolve).filter(Files::exists).toList();
             Path directory = cache.resolve(PREFIX
                     + keyOf(Stream.concat(Stream.of(own, rocksDb), jars.stream())
                             .toList()));

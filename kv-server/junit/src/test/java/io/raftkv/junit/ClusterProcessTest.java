@@ -9,7 +9,7 @@ class ClusterProcessTest {
     /** The two cannot share a constant, because this module does not compile against the server. */
     @Test
     void aClusterThatWaitsStillPrintsTheWordsThatKeepItAlive() {
-        assertThat(Path.of("../src/main/java/io/raftkv/server/localcluster/ProcessCluster.java"))
+        assertThat(Path.of("../cluster/src/main/java/io/raftkv/server/localcluster/ProcessCluster.java"))
                 .content()
                 .contains("println(\"" + ClusterProcess.WAITING);
     }

@@ -5,7 +5,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.client.ctl.backup.SnapshotLabel;
+import io.raftkv.client.internal.SnapshotLabel;
 import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;

@@ -3,7 +3,7 @@ package io.raftkv.server.backup;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.client.ctl.backup.SnapshotLabel;
+import io.raftkv.client.internal.SnapshotLabel;
 import io.raftkv.server.bbolt.BoltFile;
 import io.raftkv.server.bbolt.Entries;
 import io.raftkv.server.state.FrozenStore;

@@ -1,6 +1,6 @@
 package io.raftkv.server.config;
 
-import io.raftkv.client.ctl.SimilarWord;
+import io.raftkv.common.command.SimilarWord;
 import io.raftkv.common.FlagDuration;
 import java.math.BigInteger;
 import java.time.Duration;

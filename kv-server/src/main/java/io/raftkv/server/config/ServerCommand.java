@@ -1,6 +1,6 @@
 package io.raftkv.server.config;
 
-import io.raftkv.client.ctl.BadUsage;
+import io.raftkv.common.command.BadUsage;
 import io.raftkv.server.observe.Version;
 import java.io.PrintWriter;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.raftkv.server.config;
 
-import io.raftkv.client.ctl.format.ControlCharacters;
+import io.raftkv.client.internal.ControlCharacters;
 import org.jspecify.annotations.Nullable;
 
 /**

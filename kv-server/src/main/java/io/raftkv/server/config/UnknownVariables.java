@@ -1,6 +1,6 @@
 package io.raftkv.server.config;
 
-import io.raftkv.client.ctl.SimilarWord;
+import io.raftkv.common.command.SimilarWord;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
 package io.raftkv.server.diagnose;
 
-import io.raftkv.client.ctl.Report;
-import io.raftkv.client.ctl.diagnose.Finding;
-import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.client.internal.Report;
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import io.raftkv.raft.storage.FileTrouble;
 import java.io.BufferedReader;
 import java.io.IOException;

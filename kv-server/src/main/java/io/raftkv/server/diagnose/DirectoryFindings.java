@@ -1,7 +1,7 @@
 package io.raftkv.server.diagnose;
 
-import io.raftkv.client.ctl.diagnose.Finding;
-import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.diagnose.Directory.Intact;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.raftkv.server.diagnose;
 
-import io.raftkv.client.ctl.diagnose.Finding;
-import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

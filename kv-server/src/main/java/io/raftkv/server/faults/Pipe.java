@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.util.ReferenceCountUtil;
-import io.raftkv.raft.sim.LinkConditions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Future;
@@ -62,7 +61,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         var content = (ByteBuf) message;
-        LinkConditions conditions = wire.conditions();
+        Wire.Conditions conditions = wire.conditions();
         var random = ThreadLocalRandom.current();
         if (random.nextInt(100 * LOSSES_PER_RESET) < conditions.lossPercent()) {
             content.release();
@@ -74,13 +73,11 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         deliver();
     }
 
-    private long dueOf(int bytes, LinkConditions conditions) {
-        long transmission = conditions.bytesPerSecond() == LinkConditions.UNLIMITED
+    private long dueOf(int bytes, Wire.Conditions conditions) {
+        long transmission = conditions.bytesPerSecond() == Wire.Conditions.UNLIMITED
                 ? 0
                 : bytes * NANOS_PER_SECOND / conditions.bytesPerSecond();
-        long delay = conditions.maxDelay().equals(LinkConditions.GOOD.maxDelay())
-                ? 0
-                : ThreadLocalRandom.current()
+        long delay = ThreadLocalRandom.current()
                         .nextLong(
                                 conditions.minDelay().toNanos(),
                                 conditions.maxDelay().toNanos() + 1);
@@ -108,7 +105,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         if (isWritten) {
             sink.flush();
         }
-        boolean onlyDelays = !wire.isCut() && wire.conditions().bytesPerSecond() == LinkConditions.UNLIMITED;
+        boolean onlyDelays = !wire.isCut() && wire.conditions().bytesPerSecond() == Wire.Conditions.UNLIMITED;
         source.config()
                 .setAutoRead(waitingBytes < (onlyDelays ? MAX_DELAYED_BYTES : MAX_WAITING_BYTES) && sink.isWritable());
     }

@@ -1,6 +1,6 @@
 package io.raftkv.server.faults;
 
-import io.raftkv.raft.sim.LinkConditions;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -11,10 +11,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Wire {
 
+    /**
+     * What a wire does to the data that it lets through. TCP neither reorders nor duplicates them.
+     *
+     * @param lossPercent the share of lost packets, of which some break the connection
+     */
+    public record Conditions(Duration minDelay, Duration maxDelay, int lossPercent, long bytesPerSecond) {
+        /** The value of {@link #bytesPerSecond} for unlimited bandwidth. */
+        public static final long UNLIMITED = Long.MAX_VALUE;
+
+        public static final Conditions GOOD = delayedBy(Duration.ZERO);
+
+        public static Conditions delayedBy(Duration delay) {
+            return new Conditions(delay, delay, 0, UNLIMITED);
+        }
+    }
+
     private final Set<Pipe> pipes = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasNewConnection = new AtomicBoolean();
     private volatile boolean isCut;
-    private volatile LinkConditions conditions = LinkConditions.GOOD;
+    private volatile Conditions conditions = Conditions.GOOD;
 
     public boolean isCut() {
         return isCut;
@@ -30,7 +46,7 @@ public final class Wire {
         return hasNewConnection.getAndSet(false) || isUsed();
     }
 
-    public LinkConditions conditions() {
+    public Conditions conditions() {
         return conditions;
     }
 
@@ -46,7 +62,7 @@ public final class Wire {
     }
 
     /** Sets the conditions for data from now on. */
-    public void setConditions(LinkConditions conditions) {
+    public void setConditions(Conditions conditions) {
         this.conditions = conditions;
     }
 

@@ -1,6 +1,6 @@
 package io.raftkv.server.members;
 
-import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.internal.ControlCharacters;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
@@ -200,7 +200,7 @@ final class ClusterDiscovery {
                                 + " --initial-cluster and --initial-cluster-token, --initial-cluster-state=auto or join, and no data");
             }
             if (!answer.getRefusal().isEmpty()) {
-                return waitFor(entry.peerUrl() + " would not form a cluster: " + Escapes.of(answer.getRefusal()));
+                return waitFor(entry.peerUrl() + " would not form a cluster: " + ControlCharacters.escape(answer.getRefusal()));
             }
             if (answer.getIsListening()) {
                 return null;

@@ -1,6 +1,6 @@
 package io.raftkv.server.observe;
 
-import io.raftkv.client.ctl.Commit;
+import io.raftkv.client.internal.Commit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Properties;

@@ -1,6 +1,6 @@
 package io.raftkv.server.recovery;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
+import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;

@@ -3,7 +3,7 @@ package io.raftkv.server.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
+import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.raft.sim.FuzzTarget;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;

@@ -3,7 +3,7 @@ package io.raftkv.server.diagnose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.client.internal.Problem;
 import io.raftkv.server.CheckedTable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.raftkv.server.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.client.ctl.diagnose.Finding;
-import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

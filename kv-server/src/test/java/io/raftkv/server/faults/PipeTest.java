@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.raftkv.raft.sim.LinkConditions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -40,11 +39,11 @@ class PipeTest {
     @Test
     void expeditedDataDoesNotHoldUpLaterData() {
         source.pipeline().addLast(new Pipe(wire, source, sink));
-        wire.setConditions(LinkConditions.GOOD.withDelays(Duration.ofDays(1), Duration.ofDays(1)));
+        wire.setConditions(Wire.Conditions.delayedBy(Duration.ofDays(1)));
         source.writeInbound(Unpooled.copiedBuffer("first", StandardCharsets.UTF_8));
         assertThat(sink.outboundMessages()).isEmpty();
 
-        wire.setConditions(LinkConditions.GOOD);
+        wire.setConditions(Wire.Conditions.GOOD);
         wire.expedite();
         source.runPendingTasks();
         source.writeInbound(Unpooled.copiedBuffer("second", StandardCharsets.UTF_8));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.common.FreePorts;
-import io.raftkv.raft.sim.LinkConditions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -105,7 +104,7 @@ class ProxyTest {
 
     @Test
     void slowWireTakesItsTime() throws IOException {
-        there.setConditions(LinkConditions.GOOD.withDelays(Duration.ofMillis(150), Duration.ofMillis(160)));
+        there.setConditions(new Wire.Conditions(Duration.ofMillis(150), Duration.ofMillis(160), 0, Wire.Conditions.UNLIMITED));
         long begun = System.nanoTime();
         send(client, "slow");
         assertThat(receive(server, 4)).isEqualTo("slow");

@@ -8,7 +8,6 @@ import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import io.raftkv.benchmarks.load.LoadWorkload;
 import io.raftkv.common.FreePorts;
-import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.server.config.MemberFlags;
 import io.raftkv.server.faults.Proxy;
 import io.raftkv.server.faults.Wire;
@@ -131,7 +130,7 @@ public final class ComparedServers implements AutoCloseable {
         var servers =
                 new ComparedServers(List.of(kind.program().toString()), kind.javaOptions(), voters + 1, moreFlags);
         var wire = new Wire();
-        wire.setConditions(LinkConditions.GOOD.withDelays(roundTrip.dividedBy(2), roundTrip.dividedBy(2)));
+        wire.setConditions(Wire.Conditions.delayedBy(roundTrip.dividedBy(2)));
         var proxy = new Proxy();
         for (int port : servers.ports.subList(servers.size, 2 * servers.size)) {
             servers.proxiedPorts.add(proxy.open(

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sequence;
 
+import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.common.FreePorts;
 import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.server.faults.Proxy;
@@ -94,7 +95,7 @@ public final class PeerNetwork implements AutoCloseable {
 
     /** Sets the conditions of all links between servers. */
     public void setConditions(LinkConditions conditions) {
-        all().forEach(wire -> wire.setConditions(conditions));
+        all().forEach(wire -> wire.setConditions(ProxyNetwork.onWire(conditions)));
     }
 
     private Stream<Wire> all() {

@@ -1,6 +1,6 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.internal.ControlCharacters;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.members.PeerClient;
 import java.io.PrintStream;
@@ -86,7 +86,7 @@ final class InitCommand implements Callable<Integer> {
                                 + e.getMessage();
             }
             if (!reason.isEmpty() && !reason.equals(shown)) {
-                errors.println("waiting: " + Escapes.of(reason));
+                errors.println("waiting: " + ControlCharacters.escape(reason));
                 shown = reason;
             }
             Thread.sleep(PAUSE);

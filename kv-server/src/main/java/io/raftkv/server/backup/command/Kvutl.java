@@ -1,7 +1,7 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.BadUsage;
-import io.raftkv.client.ctl.FlagOrder;
+import io.raftkv.common.command.BadUsage;
+import io.raftkv.common.command.FlagOrder;
 import io.raftkv.common.StandardOutput;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.config.LogOutput;

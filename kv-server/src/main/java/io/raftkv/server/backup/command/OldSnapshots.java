@@ -1,7 +1,7 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
-import io.raftkv.client.ctl.backup.SnapshotLabel;
+import io.raftkv.client.internal.BackupCatalog;
+import io.raftkv.client.internal.SnapshotLabel;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.BackupFile;

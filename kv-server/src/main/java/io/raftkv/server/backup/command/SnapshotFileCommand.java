@@ -1,9 +1,9 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.client.ctl.HumanBytes;
-import io.raftkv.client.ctl.Style;
-import io.raftkv.client.ctl.Table;
-import io.raftkv.client.ctl.backup.BackupCatalog;
+import io.raftkv.common.command.Sizes;
+import io.raftkv.common.command.Style;
+import io.raftkv.common.command.AsciiTable;
+import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.BackupFile;
 import io.raftkv.server.backup.restore.Restore;
@@ -82,14 +82,14 @@ final class SnapshotFileCommand implements Runnable {
 
     private void print(SnapshotStatus status) {
         var hash = Integer.toHexString(status.hash());
-        var size = HumanBytes.of(status.bytes());
+        var size = Sizes.of(status.bytes());
         var cells = List.of(
                 hash, Long.toString(status.revision()), Integer.toString(status.keys()), size, status.version());
         switch (style) {
             case SIMPLE -> out.println(String.join(", ", cells));
             case TABLE ->
                 out.print(
-                        new Table(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION"), List.of(cells)));
+                        AsciiTable.of(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION"), List.of(cells)));
             case JSON ->
                 out.printf(
                         "{\"hash\":%s,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d,\"version\":\"%s\"}%n",

@@ -1,7 +1,7 @@
 package io.raftkv.server.backup.command;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftkv.client.ctl.backup.SnapshotLabel;
+import io.raftkv.client.internal.SnapshotLabel;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.backup.Buckets;

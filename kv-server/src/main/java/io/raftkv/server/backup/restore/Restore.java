@@ -1,6 +1,6 @@
 package io.raftkv.server.backup.restore;
 
-import io.raftkv.client.ctl.backup.BackupCatalog;
+import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.raft.host.StoppedHost;
 import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.FileTrouble;

@@ -3,7 +3,7 @@ package io.raftkv.server.backup.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.client.ctl.backup.SnapshotLabel;
+import io.raftkv.client.internal.SnapshotLabel;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.TestSnapshots;
 import io.raftkv.server.mvcc.KvException;

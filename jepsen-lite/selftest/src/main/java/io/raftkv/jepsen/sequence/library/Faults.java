@@ -8,6 +8,7 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.until;
 import static io.raftkv.jepsen.sequence.library.LibraryCluster.refuse;
 import static io.raftkv.jepsen.sequence.library.LibraryCluster.succeed;
 
+import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.raft.core.MembershipChange;
@@ -102,7 +103,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
                 .withDelays(Duration.ZERO, Duration.ofMillis(400))
                 .withLoss(30);
         List<Member> all = cluster.members();
-        all.forEach(from -> all.forEach(to -> run.network().wire(from.id, to.id).setConditions(bad)));
+        all.forEach(from -> all.forEach(to -> run.network().wire(from.id, to.id).setConditions(ProxyNetwork.onWire(bad))));
         pause();
         run.network().reconnect(run.pick(all).id);
         pause();

@@ -24,7 +24,7 @@ final class Launch {
     private static final String CLASSES_VARIABLE = "RAFTKV_CORE_CLASSES";
 
     /** Where {@link ExplorerPage} finds the sources that it shows in the tester's reports. */
-    private static final String SHOWN_SOURCES = "io/raftkv/raft/playback/source/io/raftkv/raft/core/";
+    private static final String SHOWN_SOURCES = "META-INF/sources/io/raftkv/raft/core/";
 
     private final Path home;
     private final Folder folder;

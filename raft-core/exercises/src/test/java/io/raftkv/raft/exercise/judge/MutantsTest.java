@@ -63,8 +63,8 @@ class MutantsTest {
         }
     }
 
-    private static final Path REPORT = Path.of("../target/pit-reports");
-    private static final Path EQUIVALENT = Path.of("../src/test/pit/equivalent-mutants.txt");
+    private static final Path REPORT = Path.of("../testkit/target/pit-reports");
+    private static final Path EQUIVALENT = Path.of("../testkit/src/test/pit/equivalent-mutants.txt");
 
     private static final Pattern FILE = Pattern.compile("(?:<sourceFile>|filename=)(\\w+)\\.java");
     private static final Pattern LINE = Pattern.compile("lineNumber[>=](\\d+)");

@@ -72,7 +72,7 @@ class BookTest {
                 .replace("write_ok", "done")
                 .replace("error 20", "no such key")
                 .replace("\"event\":\"starts\",", "");
-        Path file = Path.of("../explorer/src/main/web/problems", chapter + ".jsonl");
+        Path file = Path.of("../playback/src/main/resources/io/raftkv/raft/playback/problems", chapter + ".jsonl");
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(file, recording);
         }

@@ -76,7 +76,7 @@ final class ScriptCompiler {
                 module.resolve("pom.xml"),
                 module.resolve("src/main/java"),
                 module.resolve("../src/main/java/io/raftkv/raft/core"),
-                module.resolve("../course/src/main/java/io/raftkv/raft/playback/view"),
+                module.resolve("../playback/src/main/java/io/raftkv/raft/playback/view"),
                 module.resolve("../testkit/src/main/java/io/raftkv/raft/world"))) {
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {

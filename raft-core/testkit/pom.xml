@@ -1,0 +1,133 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.raftkv</groupId>
+    <artifactId>raft-kv</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>raft-testkit</artifactId>
+  <name>raft-testkit</name>
+  <description>Runs whole clusters on simulated time, disks and links, and clusters of bare cores one action at a time.</description>
+
+  <properties>
+    <raftkv.module>io.raftkv.raft.testkit</raftkv.module>
+    <raftkv.test.order>reversealphabetical</raftkv.test.order>
+    <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <id>compiled-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftkv</groupId>
+          <artifactId>raft-core</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Mutation testing of the core by its own tests; see .ci/README.md. -->
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <crossModule>true</crossModule>
+              <targetClasses>${raftkv.pit.classes}</targetClasses>
+              <targetTests>io.raftkv.raft.core.*Test</targetTests>
+              <!-- The first one is slow and random, and the second one reads sources. -->
+              <excludedTestClasses>*.CoreSchedulePropertyTest,*.PaperTablesTest</excludedTestClasses>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <jvmArgs>
+                <jvmArg>-Xmx512m</jvmArg>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+                <jvmArg>-Djqwik.database=target/jqwik-database-pit</jvmArg>
+              </jvmArgs>
+              <outputFormats>XML,HTML</outputFormats>
+              <!-- MutantsTest gives the class files of the mutants to the judge of the exercises. -->
+              <features>+export</features>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+      <properties>
+        <raftkv.pit.classes>io.raftkv.raft.core.*</raftkv.pit.classes>
+      </properties>
+    </profile>
+  </profiles>
+</project>
