@@ -27,15 +27,19 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
+    <!-- UnicodeText of raft-common reads files with it. -->
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Only for the annotation Internal, which is not needed at run time. -->
     <dependency>
       <groupId>io.raftkv</groupId>
       <artifactId>raft-common</artifactId>
-      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
