@@ -3,6 +3,9 @@ package io.raftkv.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -17,15 +20,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs {@code cluster pipe} of an {@link Installation}. That process deletes all files when its input ends. Thread-safe. */
 final class ClusterProcess {
-    private static final Pattern ANSWER = Pattern.compile("\\{\"(result|error)\":\"(.*)\"}", Pattern.DOTALL);
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(u....|.)");
-
     /** Deletes the directory when its input ends, in case that the cluster has not yet taken it over. */
     private static final String CLEAN_UP = "trap '' INT TERM HUP; read -r line; rm -rf \"$0\"";
 
@@ -121,17 +119,18 @@ final class ClusterProcess {
             process.outputWriter(UTF_8).append(command).append('\n').flush();
             var lines = process.inputReader(UTF_8);
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                var answer = ANSWER.matcher(line);
+                var answer = fieldsOf(line);
                 if (line.startsWith(WAITING)) {
                     heardAt = System.nanoTime();
                     System.err.println(line);
-                } else if (!answer.matches()) {
-                    printed.append('\n').append(line);
-                } else if (answer.group(1).equals("result")) {
+                } else if (answer.has("result")) {
                     hasAnswered = true;
-                    return unescape(answer.group(2));
+                    return answer.get("result").getAsString();
+                } else if (answer.has("error")) {
+                    throw new IllegalStateException(
+                            command + ": " + answer.get("error").getAsString());
                 } else {
-                    throw new IllegalStateException(command + ": " + unescape(answer.group(2)));
+                    printed.append('\n').append(line);
                 }
             }
         } catch (IOException e) {
@@ -140,13 +139,13 @@ final class ClusterProcess {
         throw new IllegalStateException(command + ": the cluster has ended" + printed + installation.advice());
     }
 
-    private static String unescape(String json) {
-        return ESCAPE.matcher(json)
-                .replaceAll(escape -> Matcher.quoteReplacement(
-                        escape.group(1).length() > 1
-                                ? Character.toString(
-                                        Integer.parseInt(escape.group(1).substring(1), 16))
-                                : escape.group().translateEscapes()));
+    /** None if the line is not a JSON object, as when the JVM prints a warning between the answers. */
+    static JsonObject fieldsOf(String line) {
+        try {
+            return JsonParser.parseString(line) instanceof JsonObject fields ? fields : new JsonObject();
+        } catch (JsonParseException notJson) {
+            return new JsonObject();
+        }
     }
 
     /** Returns when the servers and their files are gone. */

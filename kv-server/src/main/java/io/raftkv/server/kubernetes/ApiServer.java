@@ -1,10 +1,14 @@
 package io.raftkv.server.kubernetes;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,10 +18,7 @@ import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.YAMLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The API server of the Kubernetes cluster in which this process runs.
@@ -28,6 +29,11 @@ import org.yaml.snakeyaml.error.YAMLException;
 record ApiServer(Map<String, String> environment, Path account) {
 
     private static final int TIMEOUT_MILLIS = 3_000;
+
+    private record Scale(@Nullable Spec spec) {}
+
+    /** The API server omits a number that is 0. */
+    private record Spec(int replicas) {}
 
     /** The API server as Kubernetes announces it to every container. */
     static ApiServer ofThisPod() {
@@ -51,14 +57,12 @@ record ApiServer(Map<String, String> environment, Path account) {
                 throw new IOException("status " + status + "; the pod's service account must be allowed to get "
                         + "statefulsets/scale");
             }
-            Object scale = new Yaml(new SafeConstructor(new LoaderOptions())).load(connection.getInputStream());
-            // The API server omits a number that is 0.
-            return scale instanceof Map<?, ?> fields
-                            && fields.get("spec") instanceof Map<?, ?> spec
-                            && spec.get("replicas") instanceof Integer replicas
-                    ? Math.max(replicas, 0)
-                    : 0;
-        } catch (YAMLException malformed) {
+            var answer = new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8);
+            var scale = new Gson().fromJson(answer, Scale.class);
+            return scale == null || scale.spec() == null
+                    ? 0
+                    : Math.max(scale.spec().replicas(), 0);
+        } catch (JsonParseException malformed) {
             throw new IOException("its answer is not JSON", malformed);
         } finally {
             connection.disconnect();

@@ -1,5 +1,7 @@
 package io.raftkv.server.localcluster;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
@@ -10,19 +12,25 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.YAMLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code cluster.json} in the data directory of a local cluster: its servers and their processes. It is
  * replaced atomically.
  */
 final class ClusterFile {
+
+    private record Content(
+            @Nullable String directory, @Nullable List<@Nullable Member> members) {}
+
+    private record Member(
+            @Nullable String name,
+            @Nullable Integer clientPort,
+            @Nullable Integer peerPort,
+            @Nullable Long pid,
+            @Nullable Long startedAt) {}
 
     private final Path directory;
     private final Path file;
@@ -56,16 +64,13 @@ final class ClusterFile {
             return Optional.empty();
         }
         try {
-            // JSON is a subset of YAML.
-            Object content = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
-            var fields = (Map<?, ?>) content;
-            var state = parse(fields);
-            boolean isCopy =
-                    fields.containsKey("directory") && !keyOf(directory).equals(fields.get("directory"));
+            var content = required(new Gson().fromJson(Files.readString(file), Content.class));
+            var state = parse(content);
+            boolean isCopy = content.directory() != null && !keyOf(directory).equals(content.directory());
             return Optional.of(isCopy ? LocalClusterState.stopped(state.members()) : state);
         } catch (IOException e) {
             throw new StartRefusedException(file + " cannot be read: " + FileTrouble.reason(e), e);
-        } catch (YAMLException | ClassCastException | NullPointerException damaged) {
+        } catch (JsonParseException damaged) {
             throw new StartRefusedException(
                     file
                             + " is damaged; stop the servers manually and delete this file, which does not contain"
@@ -87,28 +92,23 @@ final class ClusterFile {
         }
     }
 
-    private static LocalClusterState parse(Map<?, ?> content) {
+    private static LocalClusterState parse(Content content) {
         var members = new ArrayList<LocalMember>();
         var processes = new HashMap<String, LocalProcess>();
-        for (var entry : (List<?>) required(content, "members")) {
-            var member = (Map<?, ?>) entry;
-            var name = (String) required(member, "name");
-            members.add(new LocalMember(name, (int) number(member, "clientPort"), (int) number(member, "peerPort")));
-            if (member.containsKey("pid")) {
-                processes.put(name, new LocalProcess(number(member, "pid"), number(member, "startedAt")));
+        for (var entry : required(content.members())) {
+            var member = required(entry);
+            var name = required(member.name());
+            members.add(new LocalMember(name, required(member.clientPort()), required(member.peerPort())));
+            if (member.pid() != null) {
+                processes.put(name, new LocalProcess(member.pid(), required(member.startedAt())));
             }
         }
         return new LocalClusterState(members, processes);
     }
 
-    private static long number(Map<?, ?> map, String key) {
-        return ((Number) required(map, key)).longValue();
-    }
-
-    private static Object required(Map<?, ?> map, String key) {
-        var value = map.get(key);
+    private static <T> T required(@Nullable T value) {
         if (value == null) {
-            throw new YAMLException(key + " is missing");
+            throw new JsonParseException("a value is missing");
         }
         return value;
     }
