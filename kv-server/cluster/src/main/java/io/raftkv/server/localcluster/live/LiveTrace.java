@@ -50,7 +50,7 @@ public final class LiveTrace implements AutoCloseable {
     private final Map<JsonElement, List<JsonElement>> acknowledged = new HashMap<>();
 
     /** Lines that were read, but may come after one that another server has not written yet. */
-    private final List<TraceLine> early = new ArrayList<>();
+    private final List<String> early = new ArrayList<>();
 
     private long secondBegan;
     private int stepsInSecond;
@@ -83,17 +83,17 @@ public final class LiveTrace implements AutoCloseable {
         // A message is in its sender's trace before it is sent. So if it has arrived by now, that line is read below.
         long now = clock.getAsLong();
         for (TraceTail tail : tails) {
-            tail.read(text -> early.add(new TraceLine(text)));
+            tail.read(early::add);
         }
-        record Timed(long now, TraceLine line) {}
+        record Timed(long now, String line) {}
         var due = early.stream()
-                .map(line -> new Timed(line.now(), line))
+                .map(line -> new Timed(TraceLine.nowOf(line), line))
                 .sorted(Comparator.comparingLong(Timed::now))
                 .toList();
         early.clear();
         for (Timed timed : due) {
             if (timed.now() <= now) {
-                follow(timed.line());
+                follow(new TraceLine(timed.line()));
             } else {
                 early.add(timed.line());
             }
@@ -125,7 +125,7 @@ public final class LiveTrace implements AutoCloseable {
         }
     }
 
-    /** While steps are skipped, acknowledgements are not parsed, because there are too many. */
+    /** While steps are skipped, acknowledgements are not compared, because there are too many. */
     private boolean isRoutine(TraceLine line) {
         return (isSkipping || !isNewAcknowledgement(line)) && line.isHeartbeat();
     }

@@ -90,7 +90,7 @@ final class Narrator {
     }
 
     private void addNewLeader(TraceLine line, JsonObject before, List<Sentence> told) {
-        var leader = line.change().getAsJsonObject("after").get("leader");
+        var leader = line.after().get("leader");
         if (leader != null && leader.getAsLong() != 0 && leader.getAsLong() != line.server()) {
             Rule rule = line.rules().contains(Rule.FOLLOW_NEW_LEADER.name())
                     ? Rule.FOLLOW_NEW_LEADER
@@ -109,21 +109,20 @@ final class Narrator {
             told.add(new Sentence(words, Rule.APPEND_ENTRIES_3));
         }
         if (!line.writes("Reset").isEmpty()) {
-            String words = "installs a snapshot up to entry " + number(line.change(), "after", "commitIndex") + " from "
-                    + sender(line);
+            String words =
+                    "installs a snapshot up to entry " + number(line.after(), "commitIndex") + " from " + sender(line);
             told.add(new Sentence(words, Rule.INSTALL_SNAPSHOT));
         }
     }
 
     private String sender(TraceLine line) {
-        var input = line.parse().get("input");
-        return input.isJsonObject() && input.getAsJsonObject().has("message")
-                ? states.nameOf(number(input, "message", "from"))
-                : "another server";
+        return line.message()
+                .map(message -> states.nameOf(number(message, "from")))
+                .orElse("another server");
     }
 
     private static long term(TraceLine line, JsonObject before) {
-        JsonObject after = line.change().getAsJsonObject("after");
+        JsonObject after = line.after();
         return number(after.has("currentTerm") ? after : before, "currentTerm");
     }
 }

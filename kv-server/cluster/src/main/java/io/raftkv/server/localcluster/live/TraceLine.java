@@ -4,19 +4,22 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonSyntaxException;
+import com.google.gson.stream.JsonReader;
 import io.raftkv.raft.core.Rule;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * A line of a {@link io.raftkv.raft.node.JsonTrace}. Busy servers write more lines than can be parsed, so the accessors rely on
- * the order of the fields and parse only their own. A quotation mark inside a key or a value is escaped, so no command
- * can imitate a field.
+ * A line of a {@link io.raftkv.raft.node.JsonTrace}.
  *
  * @param text without the line end
+ * @param fields the same, parsed
  */
-record TraceLine(String text) {
+record TraceLine(String text, JsonObject fields) {
 
     /** The rules of a heartbeat and its response. */
     private static final Set<String> OF_HEARTBEATS = Set.of(
@@ -25,75 +28,96 @@ record TraceLine(String text) {
             Rule.FOLLOWER_MATCHES.name(),
             Rule.SEND_ENTRIES.name());
 
+    TraceLine(String text) {
+        this(text, JsonParser.parseString(text).getAsJsonObject());
+    }
+
+    /** The {@link #now} of a line. It reads no further, so that lines can wait for their turn as mere text, which is smaller. */
+    static long nowOf(String text) {
+        try (var json = new JsonReader(new StringReader(text))) {
+            json.beginObject();
+            while (!json.nextName().equals("now")) {
+                json.skipValue();
+            }
+            return json.nextLong();
+        } catch (IOException malformed) {
+            throw new JsonSyntaxException(malformed);
+        }
+    }
+
     long server() {
-        return Long.parseLong(between("{\"server\":", ","));
+        return fields.get("server").getAsLong();
     }
 
     /** The machine's monotonic time, in nanoseconds. */
     long now() {
-        return Long.parseLong(between(",\"now\":", ","));
-    }
-
-    private String between(String before, String after) {
-        int start = text.indexOf(before) + before.length();
-        return text.substring(start, text.indexOf(after, start));
+        return fields.get("now").getAsLong();
     }
 
     List<String> rules() {
-        String names = between(",\"rules\":[", "]").replace("\"", "");
-        return names.isEmpty() ? List.of() : List.of(names.split(",", -1));
+        return fields.getAsJsonArray("rules").asList().stream()
+                .map(JsonElement::getAsString)
+                .toList();
     }
 
-    /** The fields {@code before} and {@code after}, and {@code name} if this is a start. */
-    JsonObject change() {
-        return JsonParser.parseString("{" + text.substring(text.lastIndexOf(",\"before\":{") + 1))
-                .getAsJsonObject();
-    }
-
-    JsonObject parse() {
-        return JsonParser.parseString(text).getAsJsonObject();
+    /** The new values of what this step changes in its server's state. */
+    JsonObject after() {
+        return fields.getAsJsonObject("after");
     }
 
     /** Whether this line has the whole state of its server, as at a start or at the beginning of a file. */
     boolean isState() {
-        return text.contains(",\"before\":{},\"after\":{\"role\"");
+        return fields.getAsJsonObject("before").isEmpty() && after().has("role");
     }
 
     boolean changesState() {
-        return !text.endsWith(",\"after\":{}}");
+        return !after().isEmpty();
     }
 
     /** Whether this step only sends, receives or answers a heartbeat. */
     boolean isHeartbeat() {
-        return !changesState()
-                && OF_HEARTBEATS.containsAll(rules())
-                && !text.contains("\"entries\":[{")
-                && !text.contains("\"reached\":{")
-                && !text.contains("\"refusals\"")
-                && !text.contains("\"grantedReads\"")
-                && !text.contains("\"kind\":\"Forwarded")
-                && !text.contains("VoteResponse\"");
+        return !changesState() && OF_HEARTBEATS.containsAll(rules()) && !hasMoreThanHeartbeats(fields);
+    }
+
+    private static boolean hasMoreThanHeartbeats(JsonElement element) {
+        return switch (element) {
+            case JsonArray array -> array.asList().stream().anyMatch(TraceLine::hasMoreThanHeartbeats);
+            case JsonObject object ->
+                (object.get("entries") instanceof JsonArray entries && !entries.isEmpty())
+                        || object.get("reached") instanceof JsonObject
+                        || object.has("refusals")
+                        || object.has("grantedReads")
+                        || kindOf(object).startsWith("Forwarded")
+                        || kindOf(object).endsWith("VoteResponse")
+                        || object.asMap().values().stream().anyMatch(TraceLine::hasMoreThanHeartbeats);
+            default -> false;
+        };
+    }
+
+    /** The message that arrives in this step, if one does. */
+    Optional<JsonObject> message() {
+        return fields.get("input") instanceof JsonObject input
+                ? Optional.ofNullable(input.getAsJsonObject("message"))
+                : Optional.empty();
     }
 
     /** The positive response to AppendEntries that arrives in this step, if one does. */
     Optional<JsonObject> acceptance() {
-        return text.contains("\"message\":{\"kind\":\"AppendEntriesResponse.Accepted\"")
-                ? Optional.of(JsonParser.parseString("{" + between("\"message\":{", "}") + "}")
-                        .getAsJsonObject())
-                : Optional.empty();
+        return message().filter(message -> kindOf(message).equals("AppendEntriesResponse.Accepted"));
     }
 
     /** The writes of one kind, such as {@code Truncate}, in this step. */
     List<JsonObject> writes(String kind) {
-        if (!text.contains(kind + "\"")) {
-            return List.of();
-        }
-        JsonArray writes = parse().getAsJsonObject("effects").getAsJsonArray("writes");
+        JsonArray writes = fields.getAsJsonObject("effects").getAsJsonArray("writes");
         return writes == null
                 ? List.of()
                 : writes.asList().stream()
                         .map(JsonElement::getAsJsonObject)
-                        .filter(write -> write.get("kind").getAsString().endsWith(kind))
+                        .filter(write -> kindOf(write).endsWith(kind))
                         .toList();
+    }
+
+    private static String kindOf(JsonObject object) {
+        return object.has("kind") ? object.get("kind").getAsString() : "";
     }
 }

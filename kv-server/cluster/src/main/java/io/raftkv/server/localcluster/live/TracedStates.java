@@ -20,7 +20,7 @@ final class TracedStates {
     /** Ignores a step of a server whose state is not known. */
     void apply(TraceLine line) {
         if (line.isState()) {
-            var state = line.parse();
+            var state = line.fields();
             states.put(state.get("name").getAsString(), state);
             return;
         }
@@ -35,7 +35,7 @@ final class TracedStates {
     private static void change(JsonObject state, TraceLine line) {
         long lastTerm = number(state, "last", "term");
         long lastIndex = number(state, "last", "index");
-        line.change().getAsJsonObject("after").asMap().forEach(state::add);
+        line.after().asMap().forEach(state::add);
         if (number(state, "last", "term") != lastTerm || number(state, "last", "index") < lastIndex) {
             updateTerms(state.getAsJsonArray("terms"), line);
         }
