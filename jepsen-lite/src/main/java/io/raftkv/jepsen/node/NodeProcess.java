@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.common.UnicodeText;
 import io.raftkv.jepsen.process.HarnessException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -145,7 +146,7 @@ final class NodeProcess {
             throw ProtocolViolation.ofLine(name, lines, unfinishedLine(), "expected UTF-8");
         }
         line.reset();
-        text = (text.startsWith("\uFEFF") ? text.substring(1) : text).strip();
+        text = UnicodeText.withoutMark(text).strip();
         if (!text.isEmpty()) {
             receiver.accept(NodeMessage.parse(name, lines, text));
         }

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.system;
 
+import io.raftkv.common.UnicodeText;
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.os.TimedLog;
@@ -61,7 +62,7 @@ final class ClientProgram implements SystemClient {
             throw new EOFException(
                     "the client ended with exit status " + process.process().waitFor());
         }
-        return line.replace("\uFEFF", "").strip();
+        return UnicodeText.withoutMark(line).strip();
     }
 
     private static Map<String, ? extends @Nullable Object> parse(String line) {

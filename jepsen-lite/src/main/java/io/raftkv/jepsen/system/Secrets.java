@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.system;
 
+import io.raftkv.common.UnicodeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,9 +69,7 @@ final class Secrets {
     private static Stream<String> linesOf(Path file) {
         try {
             byte[] bytes = Files.size(file) == 0 ? new byte[0] : Files.readAllBytes(file);
-            return new String(bytes, StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "")
-                    .lines();
+            return new String(bytes, StandardCharsets.UTF_8).lines().map(UnicodeText::withoutMark);
         } catch (IOException unreadable) {
             return Stream.empty();
         }

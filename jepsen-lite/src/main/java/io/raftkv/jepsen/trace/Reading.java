@@ -2,6 +2,7 @@ package io.raftkv.jepsen.trace;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.raftkv.common.UnicodeText;
 import io.raftkv.jepsen.history.HistoryFormatException;
 import io.raftkv.raft.node.Recording;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class Reading {
         String[] rows = text.split("\n", -1);
         for (int i = 0; i < rows.length; i++) {
             // Concatenated files can have byte order marks in the middle.
-            String row = (rows[i].startsWith("\uFEFF") ? rows[i].substring(1) : rows[i]).strip();
+            String row = UnicodeText.withoutMark(rows[i]).strip();
             if (row.isEmpty()) {
                 continue;
             }

@@ -1,9 +1,8 @@
 package io.raftkv.server.config;
 
+import io.raftkv.common.UnicodeText;
 import io.raftkv.raft.storage.FileTrouble;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** Reads the YAML file with flags. It is UTF-8, or UTF-16 with a byte order mark. */
 public final class ConfigFile {
@@ -125,11 +123,9 @@ public final class ConfigFile {
     }
 
     private String text() {
-        try (var reader = new UnicodeReader(Files.newInputStream(path))) {
-            var text = new StringWriter();
-            reader.transferTo(text);
-            return text.toString();
-        } catch (CharacterCodingException otherEncoding) {
+        try {
+            return UnicodeText.decode(Files.readAllBytes(path));
+        } catch (UnicodeText.Malformed otherEncoding) {
             throw refused(" is not UTF-8 text: save it as UTF-8", otherEncoding);
         } catch (IOException unreadable) {
             throw refused(" cannot be read: " + FileTrouble.reason(unreadable), unreadable);

@@ -1,12 +1,9 @@
 package io.raftkv.jepsen.history;
 
+import io.raftkv.common.UnicodeText;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +16,6 @@ import java.util.zip.ZipException;
  * mark, and may be compressed by gzip.
  */
 public final class TextFile {
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     /**
      * The first bytes of files that are not text, in ISO 8859-1, and the error message for each, which says what to do.
@@ -83,25 +79,16 @@ public final class TextFile {
             return decode(name, decompressed(name, bytes, Integer.MAX_VALUE));
         }
         refuseBinary(name, bytes);
-        Charset charset = startsWith(bytes, 0xFF, 0xFE)
-                ? StandardCharsets.UTF_16LE
-                : startsWith(bytes, 0xFE, 0xFF) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
-        var in = ByteBuffer.wrap(bytes);
-        var out = CharBuffer.allocate(bytes.length + 1);
-        CoderResult result = charset.newDecoder().decode(in, out, !mayBeCutOff);
-        if (!result.isError() && in.hasRemaining()) {
-            out.put('\uFFFD'); // the file ends within a character, so its last line is incomplete
+        String text;
+        try {
+            text = UnicodeText.decode(bytes);
+        } catch (UnicodeText.Malformed malformed) {
+            if (!mayBeCutOff || !malformed.isCutOff()) {
+                throw new HistoryFormatException(name, malformed.line(), String.valueOf(malformed.getMessage()));
+            }
+            text = malformed.textBefore() + '\uFFFD'; // so that the last line is incomplete
         }
-        String text = out.flip().toString();
-        if (result.isError()) {
-            int line = 1 + Math.toIntExact(text.chars().filter(c -> c == '\n').count());
-            throw new HistoryFormatException(
-                    name, line, "expected text in " + charset + ", but found other bytes: save the file as UTF-8");
-        }
-        String unmarked = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-        return unmarked.indexOf('\r') < 0
-                ? unmarked
-                : unmarked.replace("\r\n", "\n").replace('\r', '\n');
+        return text.replace("\r\n", "\n").replace('\r', '\n');
     }
 
     private static void refuseBinary(String name, byte[] bytes) throws HistoryFormatException {

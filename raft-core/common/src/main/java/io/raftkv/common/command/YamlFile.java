@@ -1,12 +1,10 @@
 package io.raftkv.common.command;
 
 import io.raftkv.common.Internal;
-import java.io.ByteArrayInputStream;
+import io.raftkv.common.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,7 +15,6 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Reads YAML in UTF-8, or in UTF-16 with a byte order mark. The methods throw an {@link IllegalArgumentException} whose message
@@ -78,11 +75,9 @@ public final class YamlFile {
         if (bytes.length > MAX_BYTES) {
             throw new IllegalArgumentException("is larger than 1 MiB");
         }
-        try (var reader = new UnicodeReader(new ByteArrayInputStream(bytes))) {
-            var text = new StringWriter();
-            reader.transferTo(text);
-            return text.toString();
-        } catch (CharacterCodingException otherEncoding) {
+        try {
+            return UnicodeText.decode(bytes);
+        } catch (UnicodeText.Malformed otherEncoding) {
             throw new IllegalArgumentException("is not UTF-8 text: save it as UTF-8", otherEncoding);
         }
     }

@@ -115,11 +115,9 @@ public record PemFile(String setting, Path path) {
         return blocks;
     }
 
-    /** Windows PowerShell writes UTF-16 when it combines files. */
+    /** Only ASCII matters in PEM. UTF-16, which Windows PowerShell writes when it combines files, pads it with zeros. */
     private static String text(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
-        boolean isUtf16 = mark == 0xfeff || mark == 0xfffe;
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1);
+        return new String(bytes, StandardCharsets.US_ASCII).replace("\0", "");
     }
 
     /** The private key in the file, which must not be encrypted. */

@@ -1,14 +1,9 @@
 package io.raftkv.raft.exercise.course;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftkv.common.ShellWords;
+import io.raftkv.common.UnicodeText;
 import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -128,7 +123,7 @@ public record Folder(Path path, Exercise exercise) {
     /**
      * The student's core as it is now.
      *
-     * @throws Unusable if a file is larger than 1 MiB
+     * @throws Unusable if a file is larger than 1 MiB, or is not in Unicode
      */
     public Core core() throws IOException {
         var files = new TreeMap<String, String>();
@@ -194,22 +189,15 @@ public record Folder(Path path, Exercise exercise) {
         }
     }
 
-    /** Reads a file as any editor may have saved it. */
+    /** Reads a file in Unicode, with the line ends of any system. */
     static String text(Path file) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
             throw new Unusable(file + " is not a file of at most 1 MiB; remove it, or split it");
         }
-        byte[] bytes = Files.readAllBytes(file);
-        boolean isUtf16 = bytes.length > 1 && (bytes[0] ^ bytes[1]) == 1 && (bytes[0] | 1) == -1; // FE FF or FF FE
-        String text;
         try {
-            text = (isUtf16 ? UTF_16 : UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException notUnicode) {
-            text = new String(bytes, ISO_8859_1);
+            return UnicodeText.decode(Files.readAllBytes(file)).replaceAll("\r\n?", "\n");
+        } catch (UnicodeText.Malformed malformed) {
+            throw new Unusable(file + ":" + malformed.line() + ": " + malformed.getMessage());
         }
-        return text.replaceFirst("^\uFEFF", "").replaceAll("\r\n?", "\n");
     }
 }

@@ -135,7 +135,7 @@ class ExerciseCommandTest {
     }
 
     @Test
-    void sourcesAreReadAsAnyEditorSavesThem() throws IOException {
+    void sourcesInUnicodeAreReadAsAnyEditorSavesThem() throws IOException {
         run("start", "elections");
         Folder folder = solve(directory, VOTE + " // für mich");
         Core clean = folder.core();
@@ -143,13 +143,22 @@ class ExerciseCommandTest {
         Files.writeString(folder.sourceOf("._Raft"), "left by a file manager");
         Files.writeString(folder.sourceOf("Raft (copy)"), text);
 
-        for (byte[] saved : List.of(
-                ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_8),
-                text.getBytes(UTF_16),
-                text.getBytes(ISO_8859_1))) {
+        for (byte[] saved : List.of(("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_8), text.getBytes(UTF_16))) {
             Files.write(folder.sourceOf("Raft"), saved);
             assertThat(folder.core().files()).isEqualTo(clean.files());
         }
+    }
+
+    @Test
+    void aSourceInAnotherEncodingIsRefusedByName() throws IOException {
+        run("start", "elections");
+        Path source = solve(directory, VOTE + " // für mich").sourceOf("Raft");
+        Files.writeString(source, Files.readString(source), ISO_8859_1);
+
+        Result result = run("check", "elections");
+
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err().lines()).singleElement().asString().contains(source + ":", "save the file as UTF-8");
     }
 
     @Test
