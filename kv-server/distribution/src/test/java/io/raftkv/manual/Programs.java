@@ -33,9 +33,7 @@ final class Programs {
         ServerCommand.parse(List.of("--help"), Map.of(), new PrintWriter(help));
         byName.put("kv-server", withFlagsOf(help.toString()));
 
-        var scenario = Class.forName("io.raftkv.raft.scenario.command.CommandLine");
-        var usage = ReflectionSupport.tryToReadFieldValue(scenario.getDeclaredField("USAGE"), null);
-        byName.put("scenario", withFlagsOf((String) usage.toOptional().orElseThrow()));
+        add("scenario", create("raft.scenario.command.ScenarioOptions"));
 
         var kvctl = create("client.ctl.Kvctl", StandardCharsets.UTF_8, InputStream.nullInputStream(), System.out);
         var commandLine = kvctl.getClass().getDeclaredMethod("commandLine", List.class);

@@ -21,6 +21,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine.ParameterException;
 
 /** The command {@code bin/scenario}: plays scenarios and prints their transcripts. */
 public final class ScenarioCommand {
@@ -68,21 +69,21 @@ public final class ScenarioCommand {
     }
 
     int run(List<String> arguments) {
-        CommandLine line;
+        ScenarioOptions line;
         try {
-            line = CommandLine.parse(arguments, paintOnTerminal);
-        } catch (CommandLine.Unusable e) {
-            err.println("scenario: " + e.getMessage() + "; see scenario --help");
+            line = ScenarioOptions.parse(arguments);
+        } catch (ParameterException e) {
+            err.println("scenario: " + ScenarioOptions.reason(e) + "; see scenario --help");
             return NOT_UNDERSTOOD;
         }
         return switch (line.what()) {
             case "" -> {
-                out.print(CommandLine.USAGE);
+                out.print(ScenarioOptions.usage());
                 yield WELL;
             }
             case "list" -> list();
             case "all" -> {
-                if (line.output() != CommandLine.Output.TRANSCRIPT) {
+                if (line.output() != ScenarioOptions.Output.TRANSCRIPT) {
                     err.println("scenario: 'all' prints only the outcomes; name one scenario for other output");
                 }
                 yield playAll(line.seed());
@@ -142,7 +143,7 @@ public final class ScenarioCommand {
         }
     }
 
-    private int playOne(CommandLine line) {
+    private int playOne(ScenarioOptions line) {
         for (Scenario scenario : scenarios) {
             if (scenario.lesson().name().equals(line.what())) {
                 return play(scenario, line);
@@ -157,16 +158,16 @@ public final class ScenarioCommand {
         return NOT_UNDERSTOOD;
     }
 
-    private int play(Scenario scenario, CommandLine line) {
+    private int play(Scenario scenario, ScenarioOptions line) {
         try {
-            if (line.output() == CommandLine.Output.JSON) {
+            if (line.output() == ScenarioOptions.Output.JSON) {
                 var trace = new JsonTrace(out);
                 Stage.play(scenario, line.seed(), event -> {
                     if (event instanceof Event.Stepped stepped) {
                         trace.stepped(stepped.step());
                     }
                 });
-            } else if (line.output() == CommandLine.Output.RECORDING) {
+            } else if (line.output() == ScenarioOptions.Output.RECORDING) {
                 out.print(ScenarioRecording.of(scenario, line.seed()));
             } else {
                 Transcript transcript = transcript(line);
@@ -183,15 +184,16 @@ public final class ScenarioCommand {
         }
     }
 
-    private Transcript transcript(CommandLine line) {
+    private Transcript transcript(ScenarioOptions line) {
 
-        var detail = line.output() == CommandLine.Output.DIAGRAM ? Transcript.Detail.DIAGRAM : Transcript.Detail.FULL;
+        var detail =
+                line.output() == ScenarioOptions.Output.DIAGRAM ? Transcript.Detail.DIAGRAM : Transcript.Detail.FULL;
         Runnable pause = () -> {};
         if (line.isStepByStep()) {
             err.println("scenario: press Enter to see the next event");
             pause = this::waitForReader;
         }
-        return new Transcript(out::println, line.paint(), detail, pause);
+        return new Transcript(out::println, line.paint(paintOnTerminal), detail, pause);
     }
 
     /** Returns when Enter is pressed or the input ends. */

@@ -135,6 +135,25 @@ class ScenarioCommandTest {
     }
 
     @Test
+    void theLastOfConflictingFlagsCounts() {
+        assertThat(run("--recording", "--json", "--seed", "1", "--seed", "-2", "first-election"))
+                .isZero();
+        assertThat(printed()).startsWith("{\"server\":");
+    }
+
+    @Test
+    void aFlagWithoutItsValueIsNamed() {
+        assertThat(run("first-election", "--seed")).isEqualTo(2);
+        assertThat(complaint().lines()).singleElement().asString().contains("--seed");
+    }
+
+    @Test
+    void helpIsPrintedInsteadOfAScenario() {
+        assertThat(run("wrong-claim", "-h")).isZero();
+        assertThat(printed()).contains("scenario list");
+    }
+
+    @Test
     void helpIsPrintedWhenNothingIsAsked() {
         assertThat(run()).isZero();
         assertThat(printed()).contains("scenario list", "--step", "--seed", "--color");

@@ -1,0 +1,153 @@
+package io.raftkv.raft.scenario.command;
+
+import io.raftkv.raft.scenario.transcript.Paint;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The command line of {@link ScenarioCommand}. */
+@Command(
+        name = "scenario",
+        header = "Plays situations of the Raft paper on real servers, and prints what happens.%n",
+        synopsisHeading = "",
+        customSynopsis = {
+            "  scenario list      list all scenarios",
+            "  scenario NAME      play a scenario and print its transcript",
+            "  scenario all       play all scenarios, and print which ones fail%n"
+        },
+        usageHelpWidth = 100,
+        sortOptions = false)
+final class ScenarioOptions {
+
+    /** What is printed. */
+    enum Output {
+        TRANSCRIPT,
+        DIAGRAM,
+        JSON,
+        /** For the explorer. */
+        RECORDING
+    }
+
+    private enum Color {
+        ALWAYS,
+        NEVER,
+        AUTO
+    }
+
+    @Parameters(hidden = true)
+    private List<String> names = new ArrayList<>();
+
+    @Option(names = "--step", order = 1, arity = "0", description = "wait for Enter after each event")
+    private boolean isStepByStep;
+
+    @Option(
+            names = "--seed",
+            order = 5,
+            paramLabel = "N",
+            description = "vary delays and timeouts, with the same outcome (default 1)")
+    private long seed = 1;
+
+    @Option(
+            names = "--color",
+            order = 6,
+            paramLabel = "WHEN",
+            description = "always, never or auto: only on a terminal (default auto)")
+    private Color color = Color.AUTO;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            hidden = true)
+    private boolean wantsHelp;
+
+    private Output output = Output.TRANSCRIPT;
+
+    @Option(
+            names = "--diagram",
+            order = 2,
+            arity = "0",
+            description = "print only the messages, without rules and changes")
+    void chooseDiagram(boolean unused) {
+        output = Output.DIAGRAM;
+    }
+
+    @Option(
+            names = "--json",
+            order = 3,
+            arity = "0",
+            description = "print each step of each server as a line of JSON instead")
+    void chooseJson(boolean unused) {
+        output = Output.JSON;
+    }
+
+    @Option(
+            names = "--recording",
+            order = 4,
+            arity = "0",
+            description = "print a recording instead, which the explorer can open")
+    void chooseRecording(boolean unused) {
+        output = Output.RECORDING;
+    }
+
+    /** @throws ParameterException if the command line is invalid; see {@link #reason} */
+    static ScenarioOptions parse(List<String> arguments) {
+        var options = new ScenarioOptions();
+        var parser = new CommandLine(options)
+                .setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(true)
+                .setCaseInsensitiveEnumValuesAllowed(true);
+        parser.parseArgs(arguments.toArray(String[]::new));
+        if (options.names.size() > 1 && !options.wantsHelp) {
+            throw new ParameterException(parser, "expected one scenario, not " + String.join(" and ", options.names));
+        }
+        return options;
+    }
+
+    /** One line for the user, without the names of Java's types that picocli would give. */
+    static String reason(ParameterException wrong) {
+        if (wrong instanceof UnmatchedArgumentException unmatched) {
+            return "unknown option " + unmatched.getUnmatched().getFirst();
+        }
+        if (wrong.getArgSpec() instanceof OptionSpec option && wrong.getValue() != null) {
+            return option.longestName() + " is " + wrong.getValue() + ", but must be "
+                    + (option.type() == Color.class ? "always, never or auto" : "a whole number");
+        }
+        return String.valueOf(wrong.getMessage());
+    }
+
+    static String usage() {
+        return new CommandLine(new ScenarioOptions()).setSeparator(" ").getUsageMessage(CommandLine.Help.Ansi.OFF);
+    }
+
+    /** A scenario's name, {@code list} or {@code all}; empty if there is none, or for {@code --help}. */
+    String what() {
+        return wantsHelp || names.isEmpty() ? "" : names.getFirst();
+    }
+
+    long seed() {
+        return seed;
+    }
+
+    Output output() {
+        return output;
+    }
+
+    boolean isStepByStep() {
+        return isStepByStep;
+    }
+
+    /** @param onTerminal the colours for {@code --color auto} */
+    Paint paint(Paint onTerminal) {
+        return switch (color) {
+            case ALWAYS -> Paint.ANSI;
+            case NEVER -> Paint.NONE;
+            case AUTO -> onTerminal;
+        };
+    }
+}
