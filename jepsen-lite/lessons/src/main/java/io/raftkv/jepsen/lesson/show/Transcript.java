@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.lesson.show;
 
+import io.raftkv.common.Wrapped;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.lesson.Excerpt;
 import io.raftkv.jepsen.lesson.Lesson;
@@ -95,13 +96,13 @@ public final class Transcript {
 
     private void event(long time, String where, String what) {
         String begin = String.format(Locale.ROOT, "%9.1f ms  %-20s ", time / 1e6, where);
-        List<String> lines = Wrapped.line(what, WIDTH - begin.length());
+        List<String> lines = Wrapped.lines(what, WIDTH - begin.length());
         line(dim(begin) + lines.getFirst());
         lines.stream().skip(1).forEach(more -> line(" ".repeat(begin.length()) + more));
     }
 
     private void ask(String question, List<String> choices) {
-        Wrapped.line("? " + question, WIDTH).forEach(text -> line(bold(text)));
+        Wrapped.lines("? " + question, WIDTH).forEach(text -> line(bold(text)));
         for (int i = 0; i < choices.size(); i++) {
             line(MARGIN + letter(i) + "  " + choices.get(i));
         }
@@ -118,7 +119,7 @@ public final class Transcript {
     private void answer(int option, String because) {
         String right = letter(option);
         String verdict = guess.isEmpty() ? "" : guess.equalsIgnoreCase(right) ? "Right. " : "No. ";
-        Wrapped.line(verdict + "It is " + right + ": " + options.get(option) + ". " + because, WIDTH - 2).stream()
+        Wrapped.lines(verdict + "It is " + right + ": " + options.get(option) + ". " + because, WIDTH - 2).stream()
                 .map(text -> "│ " + text)
                 .forEach(this::line);
     }
@@ -153,7 +154,7 @@ public final class Transcript {
         }
         explanation
                 .lines()
-                .forEach(text -> Wrapped.line(text.strip(), WIDTH - 2).forEach(part -> line("  " + part)));
+                .forEach(text -> Wrapped.lines(text.strip(), WIDTH - 2).forEach(part -> line("  " + part)));
     }
 
     private void findMistake(Excerpt code, int wrong, String because) {
@@ -169,7 +170,7 @@ public final class Transcript {
         String right = String.valueOf(code.firstLine() + wrong);
         String typed = guesses.ask("The number of the line: ");
         String verdict = typed.isEmpty() ? "" : typed.equals(right) ? "Right. " : "No. ";
-        Wrapped.line(verdict + "It is line " + right + ". " + because, WIDTH - 2).stream()
+        Wrapped.lines(verdict + "It is line " + right + ". " + because, WIDTH - 2).stream()
                 .map(text -> "│ " + text)
                 .forEach(this::line);
     }
@@ -180,7 +181,7 @@ public final class Transcript {
         int width = WIDTH - number.length() - indentation.length();
         List<String> parts = code.strip().length() <= width
                 ? List.of(code.strip())
-                : Wrapped.line(code.strip(), width - CONTINUATION.length());
+                : Wrapped.lines(code.strip(), width - CONTINUATION.length());
         line(number + indentation + parts.getFirst());
         parts.stream().skip(1).forEach(part -> line(" ".repeat(number.length()) + indentation + CONTINUATION + part));
     }

@@ -1,5 +1,6 @@
 package io.raftkv.raft.scenario.transcript;
 
+import io.raftkv.common.Wrapped;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Rule;

@@ -1,18 +1,18 @@
-package io.raftkv.raft.scenario.transcript;
+package io.raftkv.common;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Breaks text into lines between words, and within a word only if the word is longer than a line. */
-final class Wrapped {
+public final class Wrapped {
 
     private static final Pattern BETWEEN_PARAGRAPHS = Pattern.compile("\\n\\s*\\n");
 
     private Wrapped() {}
 
     /** The lines of a text, none longer than {@code width}. Keeps the empty lines between paragraphs. */
-    static List<String> paragraphs(String text, int width) {
+    public static List<String> paragraphs(String text, int width) {
         var lines = new ArrayList<String>();
         for (String paragraph : BETWEEN_PARAGRAPHS.split(text.strip(), -1)) {
             if (!lines.isEmpty()) {
@@ -24,7 +24,7 @@ final class Wrapped {
     }
 
     /** The lines of one paragraph. Keeps repeated spaces. */
-    static List<String> lines(String text, int width) {
+    public static List<String> lines(String text, int width) {
         var lines = new ArrayList<String>();
         String rest = text;
         while (rest.length() > width) {
