@@ -11,6 +11,7 @@ import io.raftkv.client.proto.etcdserverpb.MemberListRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusResponse;
 import io.raftkv.common.ProgressDeadline;
+import io.raftkv.common.PrometheusText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -94,10 +95,10 @@ final class StatusProbe implements AutoCloseable {
         try {
             var answer = http.send(metrics, HttpResponse.BodyHandlers.ofString());
             return answer.statusCode() == OK
-                    ? Optional.of(answer.body()
-                            .lines()
-                            .filter(line -> SNAPSHOT_COUNTERS.stream().anyMatch(line::startsWith))
-                            .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                    ? Optional.of(PrometheusText.parse(answer.body()).entrySet().stream()
+                            .filter(metric -> SNAPSHOT_COUNTERS.contains(metric.getKey()))
+                            .flatMap(metric -> metric.getValue().stream())
+                            .mapToDouble(PrometheusText.Series::value)
                             .sum())
                     : Optional.empty();
         } catch (IOException noAnswer) {

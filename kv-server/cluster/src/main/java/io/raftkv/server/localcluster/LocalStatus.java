@@ -1,8 +1,8 @@
 package io.raftkv.server.localcluster;
 
-import java.util.Map;
+import io.raftkv.common.PrometheusText;
+import java.util.HashMap;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The state that a server reports in its metrics.
@@ -26,10 +26,11 @@ record LocalStatus(
 
     /** Reads the state from the page {@code /metrics}; empty if it is not that of a server. */
     static Optional<LocalStatus> parse(String metrics) {
-        Map<String, Double> values = metrics.lines()
-                .filter(line -> line.matches("raft(kv)?_[a-z_]+ [0-9.E]+"))
-                .map(line -> line.split(" "))
-                .collect(Collectors.toMap(line -> line[0], line -> Double.valueOf(line[1]), (first, second) -> first));
+        var values = new HashMap<String, Double>();
+        PrometheusText.parse(metrics)
+                .forEach((name, all) -> all.stream()
+                        .filter(series -> series.labels().isEmpty())
+                        .forEach(series -> values.putIfAbsent(name, series.value())));
         if (!values.containsKey("raft_term")) {
             return Optional.empty();
         }

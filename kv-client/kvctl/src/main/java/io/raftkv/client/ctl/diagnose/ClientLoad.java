@@ -2,6 +2,7 @@ package io.raftkv.client.ctl.diagnose;
 import io.raftkv.client.internal.Finding;
 import io.raftkv.client.internal.Problem;
 
+import io.raftkv.common.PrometheusText.Series;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -55,7 +56,7 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
         count(
                 facts.servers().stream()
                         .flatMap(server -> server.metrics().all("raftkv_leases").stream())
-                        .mapToDouble(Metrics.Series::value)
+                        .mapToDouble(Series::value)
                         .max()
                         .orElse(0),
                 MANY_LEASES,
@@ -105,7 +106,7 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
     }
 
     /** A user's label begins with the keyspace. Earlier servers put it there even without a user. */
-    private static String nameOf(Metrics.Series client) {
+    private static String nameOf(Series client) {
         var keyspace = client.label("keyspace");
         var user = client.label("user");
         if (!keyspace.isEmpty() && user.startsWith(keyspace + "/")) {

@@ -2,6 +2,7 @@ package io.raftkv.client.ctl.diagnose;
 import io.raftkv.client.internal.Finding;
 import io.raftkv.client.internal.Problem;
 
+import io.raftkv.common.PrometheusText.Series;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.function.Consumer;
@@ -129,7 +130,7 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
         }
     }
 
-    private static Stream<Metrics.Series> of(String name, Metrics metrics, String metric) {
+    private static Stream<Series> of(String name, Metrics metrics, String metric) {
         return metrics.all(metric).stream().filter(series -> series.label(LABEL).equals(name));
     }
 

@@ -1,11 +1,11 @@
 package io.raftkv.client.ctl.diagnose;
 
-import java.util.ArrayList;
+import io.raftkv.common.PrometheusText;
+import io.raftkv.common.PrometheusText.Series;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * The page {@code /metrics} at one moment. A missing value is NaN, with which every comparison is false.
@@ -15,48 +15,11 @@ import java.util.regex.Pattern;
 record Metrics(Map<String, List<Series>> series) {
     static final Metrics NONE = new Metrics(Map.of());
 
-    private static final Pattern LINE = Pattern.compile("([\\w:]++)(?:\\{(.*)})? (\\S++)(?: \\d++)?", Pattern.DOTALL);
-    private static final Pattern LABEL = Pattern.compile("\\G,?(\\w++)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
-    private static final Pattern ESCAPE = Pattern.compile("\\\\([\"\\\\])");
-
     /** Fewer observations say nothing about what is usual. */
     private static final int MIN_OBSERVATIONS = 3;
 
-    record Series(Map<String, String> labels, double value) {
-        /** Empty if the label is missing. */
-        String label(String name) {
-            return labels.getOrDefault(name, "");
-        }
-    }
-
-    /** Parses the text format of Prometheus, and skips all lines that it does not understand. */
     static Metrics parse(String page) {
-        var all = new HashMap<String, List<Series>>();
-        for (var line : page.split("\n", -1)) {
-            var parts = LINE.matcher(line);
-            if (parts.matches() && !Double.isNaN(number(parts.group(3)))) {
-                all.computeIfAbsent(parts.group(1), name -> new ArrayList<>())
-                        .add(new Series(labels(parts.group(2) == null ? "" : parts.group(2)), number(parts.group(3))));
-            }
-        }
-        return new Metrics(all);
-    }
-
-    private static Map<String, String> labels(String text) {
-        var labels = new HashMap<String, String>();
-        var label = LABEL.matcher(text);
-        while (label.find()) {
-            labels.put(label.group(1), ESCAPE.matcher(label.group(2)).replaceAll("$1"));
-        }
-        return labels;
-    }
-
-    private static double number(String text) {
-        try {
-            return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
-        } catch (NumberFormatException e) {
-            return Double.NaN;
-        }
+        return new Metrics(PrometheusText.parse(page));
     }
 
     List<Series> all(String name) {
@@ -100,7 +63,8 @@ record Metrics(Map<String, List<Series>> series) {
     /** The highest limit of a histogram's buckets that most observations exceed. Unlike a mean, it ignores outliers. */
     double usual(String histogram) {
         var buckets = new TreeMap<Double, Double>();
-        all(histogram + "_bucket").forEach(each -> buckets.merge(number(each.label("le")), each.value(), Double::sum));
+        all(histogram + "_bucket")
+                .forEach(each -> buckets.merge(PrometheusText.number(each.label("le")), each.value(), Double::sum));
         double count = buckets.getOrDefault(Double.POSITIVE_INFINITY, 0.0);
         return count < MIN_OBSERVATIONS
                 ? Double.NaN

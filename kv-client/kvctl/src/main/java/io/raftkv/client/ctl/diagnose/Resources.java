@@ -2,6 +2,7 @@ package io.raftkv.client.ctl.diagnose;
 import io.raftkv.client.internal.Problem;
 import io.raftkv.client.internal.Finding;
 
+import io.raftkv.common.PrometheusText.Series;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +87,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
         }
         return server.metrics().all("raftkv_keyspace_db_bytes").stream()
                 .filter(size -> size.value() > defaultBytes)
-                .max(Comparator.comparingDouble(Metrics.Series::value))
+                .max(Comparator.comparingDouble(Series::value))
                 .map(size -> size.label("keyspace"))
                 .map(name ->
                         shrink("the keyspace " + name + ", which is the largest there", "kvctl --keyspace " + name))
