@@ -20,16 +20,6 @@ public interface Environment extends Scheduler {
         return Duration.ZERO;
     }
 
-    /**
-     * The share of the processors' time that all programs have used lately, from 0 to 1; by default 0.
-     *
-     * @deprecated never called
-     */
-    @Deprecated
-    default double processorLoad() {
-        return 0;
-    }
-
     /** The directory that the node owns. */
     Disk disk();
 

@@ -36,16 +36,6 @@ public interface Host {
     /** Runs {@code whenDurable} when this batch and all earlier ones of this node survive a power loss. */
     void commit(Journal.Batch batch, Runnable whenDurable);
 
-    /**
-     * Returns {@code now}.
-     *
-     * @deprecated never called, because a leader appends each proposal at once
-     */
-    @Deprecated
-    default long nextBatchTime(long now, long maxWaitNanos) {
-        return now;
-    }
-
     /** Sets the idle state that the host's heartbeats report for this node; null while the node has work to do. */
     void announce(@Nullable Idle idle);
 

@@ -135,23 +135,12 @@ public final class RecoverCluster {
     }
 
     /**
-     * Writes the data of the only server of a new cluster, for a {@link StoredStateMachine} that begins with this state.
+     * Writes the data of the only server of a new cluster.
      *
-     * @param disk an empty directory
+     * @param machine is on an empty directory, and has applied no command. It stays open
      * @param start the entry that the state stands for, and the configuration with this server
      * @throws StorageException if the disk fails
      */
-    public static void fromState(
-            InMemoryStateMachine.State<?> state, Disk disk, Identity identity, SnapshotMetadata start) {
-        var machine = StoredStateMachine.of(disk, state);
-        try {
-            fromStateMachine(machine, identity, start);
-        } finally {
-            machine.close();
-        }
-    }
-
-    /** Like {@link #fromState}, for a state machine on an empty directory that has applied no command. It stays open. */
     public static void fromStateMachine(StoredStateMachine<?> machine, Identity identity, SnapshotMetadata start) {
         Disk disk = machine.disk;
         var server = new NewServer(disk, identity, machine);

@@ -1,11 +1,9 @@
 package io.raftkv.raft.node;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.raftkv.raft.node.loop.LoopPools;
 import io.raftkv.raft.node.loop.ThreadLoop;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
-import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -102,19 +100,6 @@ public final class SystemEnvironment implements Environment {
     @Override
     public Duration headStart() {
         return headStart;
-    }
-
-    /**
-     * {@inheritDoc} In a container, it refers to the container's limit. 0 if the JVM cannot tell.
-     *
-     * @deprecated never called
-     */
-    @Deprecated
-    @Override
-    public double processorLoad() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                ? Math.max(0, system.getCpuLoad())
-                : 0;
     }
 
     @Override

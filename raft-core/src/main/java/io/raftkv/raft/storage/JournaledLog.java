@@ -171,28 +171,6 @@ public final class JournaledLog {
         return batch;
     }
 
-    /**
-     * A batch for entries that go to the journal first, and are {@linkplain #copy copied} to the log later. Any thread may
-     * call it, but only while all earlier writes have been given to the journal.
-     *
-     * @deprecated a node uses {@link #write} and {@link #takeBatch} for all entries
-     */
-    @Deprecated
-    public Journal.Batch batchOf(List<LogEntry> entries) {
-        return new Journal.Batch(replica, epoch, entries);
-    }
-
-    /**
-     * Appends entries that the journal was given in a {@linkplain #batchOf batch of their own}.
-     *
-     * @deprecated like {@link #batchOf}
-     */
-    @Deprecated
-    public void copy(List<LogEntry> entries) {
-        storage.write(List.of(new Effects.Write.Append(entries)));
-        storage.flushFrom(FLUSH_FROM_BYTES);
-    }
-
     /** Appends the entries of these batches that the log has lost; durable on return. Can be repeated. */
     public void recover(List<Journal.Batch> batches) {
         for (Journal.Batch batch : batches) {

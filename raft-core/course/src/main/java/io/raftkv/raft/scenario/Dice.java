@@ -4,8 +4,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Loaded dice. Bounded numbers are random, but the script chooses the part of their range. So it determines which
- * server times out first (P 5.2). Accidents, such as data that is kept or destroyed by a power failure, happen only if the
- * script wants them.
+ * server times out first (P 5.2). Accidents, such as data that is kept or destroyed by a power failure, never
+ * happen.
  */
 final class Dice implements RandomGenerator {
 
@@ -15,7 +15,6 @@ final class Dice implements RandomGenerator {
     private final RandomGenerator random;
     private double from;
     private double width = 1;
-    private int accidents;
 
     Dice(RandomGenerator random) {
         this.random = random;
@@ -30,15 +29,9 @@ final class Dice implements RandomGenerator {
         from = (double) part / parts;
     }
 
-    /** The answer to the next {@code count} questions is yes, and no to all later ones. */
-    void sayYes(int count) {
-        accidents = count;
-    }
-
     @Override
     public boolean nextBoolean() {
-        accidents--;
-        return accidents >= 0;
+        return false;
     }
 
     /** The first of several possibilities, which is never an accident. */

@@ -58,7 +58,7 @@ final class Referee {
     }
 
     /** Whether a violation with this beginning has occurred. */
-    boolean hasSeen(String beginning) {
+    private boolean hasSeen(String beginning) {
         return broken.stream().anyMatch(what -> what.startsWith(beginning));
     }
 

@@ -39,9 +39,6 @@ public final class Server {
     private static final RaftNodeConfig.Snapshots SNAPSHOTS =
             new RaftNodeConfig.Snapshots(32, 64, Long.MAX_VALUE, Stage.ELECTION_TIMEOUT, 1 << 20);
 
-    /** The questions that decide whether a disk keeps the first unforced sector, when its power fails. */
-    private static final int QUESTIONS_UP_TO_THE_FIRST_SECTOR = 2;
-
     private final long id;
     private final Backstage backstage;
     private final SimulatedNetwork network;
@@ -99,17 +96,6 @@ public final class Server {
     public void restart() {
         crash();
         start();
-    }
-
-    /**
-     * The server loses power during a write to its disk: of the unforced data, only the first sector of a file is
-     * kept.
-     */
-    public void crashWhileWriting() {
-        Dice diskDice = backstage.random("disk of S" + id);
-        diskDice.sayYes(QUESTIONS_UP_TO_THE_FIRST_SECTOR);
-        crash();
-        diskDice.sayYes(0);
     }
 
     /**

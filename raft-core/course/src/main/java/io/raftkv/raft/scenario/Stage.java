@@ -321,11 +321,6 @@ public final class Stage {
         backstage.referee().allow(beginning);
     }
 
-    /** Whether the failure has occurred. */
-    public boolean hasGoneWrong(String beginning) {
-        return backstage.referee().hasSeen(beginning);
-    }
-
     private void check() {
         backstage.referee().checkSoFar();
     }
