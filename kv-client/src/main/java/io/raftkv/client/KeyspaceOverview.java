@@ -21,11 +21,6 @@ public record KeyspaceOverview(KeyspaceList list, Map<String, Integer> rates, Ma
         alarms = Map.copyOf(alarms);
     }
 
-    /** An overview without alarms. */
-    public KeyspaceOverview(KeyspaceList list, Map<String, Integer> rates) {
-        this(list, rates, Map.of());
-    }
-
     static KeyspaceOverview of(KeyspaceStatusResponse response) {
         return new KeyspaceOverview(
                 KeyspaceList.of(response),

@@ -48,24 +48,9 @@ public record KvClientConfig(
         }
     }
 
-    /** Settings that name no keyspace. */
-    public KvClientConfig(
-            List<Endpoint> endpoints,
-            Duration dialTimeout,
-            Duration requestTimeout,
-            @Nullable Credentials credentials,
-            Optional<TlsConfig> tls) {
-        this(endpoints, dialTimeout, requestTimeout, credentials, tls, "");
-    }
-
-    /** Settings without a user, and without TLS except for {@code https://} endpoints. */
-    public KvClientConfig(List<Endpoint> endpoints, Duration dialTimeout, Duration requestTimeout) {
-        this(endpoints, dialTimeout, requestTimeout, null, Optional.empty());
-    }
-
     /** These endpoints, with 2 s to connect and 5 s for a request. */
     public static KvClientConfig of(List<Endpoint> endpoints) {
-        return new KvClientConfig(endpoints, Duration.ofSeconds(2), Duration.ofSeconds(5));
+        return new KvClientConfig(endpoints, Duration.ofSeconds(2), Duration.ofSeconds(5), null, Optional.empty(), "");
     }
 
     /**

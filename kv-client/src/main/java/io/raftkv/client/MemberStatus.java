@@ -39,34 +39,6 @@ public record MemberStatus(
         errors = List.copyOf(errors);
     }
 
-    /** A status without the values that etcd has reported only since version 3.6. */
-    public MemberStatus(
-            Header header,
-            String version,
-            long dbSize,
-            long dbSizeInUse,
-            long leader,
-            long raftTerm,
-            long raftIndex,
-            long raftAppliedIndex,
-            Member.Role role,
-            List<String> errors) {
-        this(
-                header,
-                version,
-                dbSize,
-                dbSizeInUse,
-                leader,
-                raftTerm,
-                raftIndex,
-                raftAppliedIndex,
-                role,
-                errors,
-                "",
-                0,
-                "");
-    }
-
     /** Whether this member considers itself the leader. */
     public boolean isLeader() {
         return leader != 0 && leader == header.memberId();

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -121,7 +122,12 @@ class FailoverTest {
         try (var first = new SlowPort(server, delay);
                 var second = new SlowPort(server, delay);
                 var client = new KvClient(new KvClientConfig(
-                        List.of(first.endpoint(), second.endpoint()), Duration.ofMillis(100), REQUEST_TIMEOUT))) {
+                        List.of(first.endpoint(), second.endpoint()),
+                        Duration.ofMillis(100),
+                        REQUEST_TIMEOUT,
+                        null,
+                        Optional.empty(),
+                        ""))) {
             client.put("a", "1");
         }
         assertThat(server.requests()).containsExactly("put");

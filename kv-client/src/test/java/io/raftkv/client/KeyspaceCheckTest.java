@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +51,8 @@ class KeyspaceCheckTest {
     }
 
     private static KvClient client(String keyspace, Endpoint... endpoints) {
-        return new KvClient(new KvClientConfig(List.of(endpoints), TIMEOUT, TIMEOUT).withKeyspace(keyspace));
+        return new KvClient(new KvClientConfig(List.of(endpoints), TIMEOUT, TIMEOUT, null, Optional.empty(), "")
+                .withKeyspace(keyspace));
     }
 
     @Test
@@ -129,7 +131,8 @@ class KeyspaceCheckTest {
     @Test
     void serverThatCannotReachTheKeyspaceIsNotBlamedOnTheConnection() {
         hangs = true;
-        var config = new KvClientConfig(List.of(endpoint), Duration.ofMillis(200), Duration.ofSeconds(1));
+        var config = new KvClientConfig(
+                List.of(endpoint), Duration.ofMillis(200), Duration.ofSeconds(1), null, Optional.empty(), "");
 
         await().untilAsserted(() -> {
             try (var client = new KvClient(config.withKeyspace("events"))) {

@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -53,8 +54,8 @@ class LockWithASilentWatchTest {
             .addService(new SilentWatches())
             .build()
             .start();
-    private final KvClient client =
-            new KvClient(new KvClientConfig(List.of(new Endpoint("127.0.0.1", server.getPort())), TIMEOUT, TIMEOUT));
+    private final KvClient client = new KvClient(new KvClientConfig(
+            List.of(new Endpoint("127.0.0.1", server.getPort())), TIMEOUT, TIMEOUT, null, Optional.empty(), ""));
 
     LockWithASilentWatchTest() throws IOException {}
 
@@ -104,7 +105,8 @@ class LockWithASilentWatchTest {
     @Test
     void endlessTimeoutsDoNotOverflow() throws InterruptedException {
         var forever = ChronoUnit.FOREVER.getDuration();
-        try (var patient = new KvClient(new KvClientConfig(client.endpoints(), forever, forever))) {
+        try (var patient =
+                new KvClient(new KvClientConfig(client.endpoints(), forever, forever, null, Optional.empty(), ""))) {
             assertThat(patient.tryLock("job", TIMEOUT, forever)).isNotNull();
         }
     }

@@ -11,6 +11,7 @@ import io.raftkv.common.FreePorts;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ class ObstaclesToStopTest {
                 .build()
                 .start();
         var endpoints = List.of(new Endpoint("127.0.0.1", server.getPort()));
-        try (var client = new KvClient(new KvClientConfig(endpoints, Duration.ofMinutes(1), Duration.ofMillis(10)))) {
+        try (var client = new KvClient(new KvClientConfig(
+                endpoints, Duration.ofMinutes(1), Duration.ofMillis(10), null, Optional.empty(), ""))) {
             assertThat(client.keyspaces().obstaclesToStop("n2", true)).isEmpty();
         } finally {
             server.shutdownNow().awaitTermination();

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +51,8 @@ class RefusedRequestsTest {
 
     private static void call(Method method, StubServer server) throws ReflectiveOperationException {
         var timeout = Duration.ofMinutes(1);
-        try (var client = new KvClient(new KvClientConfig(List.of(server.endpoint()), timeout, timeout))) {
+        try (var client = new KvClient(
+                new KvClientConfig(List.of(server.endpoint()), timeout, timeout, null, Optional.empty(), ""))) {
             var arguments = Stream.of(method.getParameterTypes()).map(type -> instanceOf(type, client));
             var result = method.invoke(instanceOf(method.getDeclaringClass(), client), arguments.toArray());
             if (result instanceof CompletableFuture<?> future) {

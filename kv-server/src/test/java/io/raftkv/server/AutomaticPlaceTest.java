@@ -290,7 +290,7 @@ class AutomaticPlaceTest {
 
         assertThatThrownBy(() -> peers.dismiss(first.peerUrl(), lost.clusterId(), lost.memberId()))
                 .hasMessageContaining("only root can change its members");
-        var rebuilt = servers.start(third, new ClusterStart.Rebuilding(lost.memberId()), all);
+        var rebuilt = servers.start(third, new ClusterStart.Rebuilding(lost.memberId(), ClusterStart.EXISTING), all);
         assertThat(rebuilt.identity().memberId()).isNotEqualTo(lost.memberId());
     }
 

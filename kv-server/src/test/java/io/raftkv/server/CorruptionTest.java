@@ -83,7 +83,7 @@ class CorruptionTest {
 
             servers.stop(damaged);
             servers.set(maintenance(Duration.ZERO, true));
-            var rebuilt = servers.start(damaged, new ClusterStart.Rebuilding(id), places);
+            var rebuilt = servers.start(damaged, new ClusterStart.Rebuilding(id, ClusterStart.EXISTING), places);
             TestServers.awaitRole(client, rebuilt.identity().memberId(), Member.Role.VOTER);
             client.alarmDisarm();
             putAgain(client);

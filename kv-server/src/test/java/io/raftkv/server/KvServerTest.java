@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -165,7 +166,8 @@ class KvServerTest {
                         List.of(new InitialMember("n2", config.peer().listen().getFirst())),
                         "token",
                         ClusterStart.NEW,
-                        false),
+                        false,
+                        Set.of()),
                 config.timers(),
                 config.limits(),
                 config.logKeeping(),
@@ -271,7 +273,7 @@ class KvServerTest {
                 new PeerSecurity.Plaintext(),
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(members, "token", ClusterStart.NEW, false),
+                new InitialCluster(members, "token", ClusterStart.NEW, false, Set.of()),
                 TIMERS,
                 RequestLimits.DEFAULTS,
                 ServerConfig.LogKeeping.DEFAULTS,

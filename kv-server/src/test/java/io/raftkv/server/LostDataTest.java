@@ -185,7 +185,7 @@ class LostDataTest {
             client.put("a", "1");
             servers.stop(damaged);
 
-            var rebuild = new ClusterStart.Rebuilding(formerId);
+            var rebuild = new ClusterStart.Rebuilding(formerId, ClusterStart.EXISTING);
             var rebuilt = servers.start(damaged, rebuild, initialMembers);
 
             long id = rebuilt.identity().memberId();
@@ -212,7 +212,8 @@ class LostDataTest {
     void whoRunsIsNotRebuilt() {
         servers.form(initialMembers);
         long id = servers.server(first).identity().memberId();
-        assertThatThrownBy(() -> servers.start(first, new ClusterStart.Rebuilding(id), initialMembers))
+        assertThatThrownBy(() ->
+                        servers.start(first, new ClusterStart.Rebuilding(id, ClusterStart.EXISTING), initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("another server is running at " + first.peerUrl());
 
@@ -243,7 +244,8 @@ class LostDataTest {
         servers.stop(lost);
         delete(servers.dataDir(lost));
 
-        assertThatThrownBy(() -> servers.start(lost, new ClusterStart.Rebuilding(other), initialMembers))
+        assertThatThrownBy(() ->
+                        servers.start(lost, new ClusterStart.Rebuilding(other, ClusterStart.EXISTING), initialMembers))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("use the id of this server's member");
         assertThat(names(servers.dataDir(lost))).noneMatch(name -> name.startsWith("damaged-"));
@@ -256,7 +258,7 @@ class LostDataTest {
         long id = servers.server(lost).identity().memberId();
         servers.stop(lost);
         var moved = TestServers.place("elsewhere");
-        var rebuild = new ClusterStart.Rebuilding(id);
+        var rebuild = new ClusterStart.Rebuilding(id, ClusterStart.EXISTING);
 
         assertThatThrownBy(() -> servers.start(moved, rebuild, without(lost)))
                 .isInstanceOf(StartRefusedException.class)

@@ -56,8 +56,8 @@ class RestoredClusterTest {
 
             members.forEach(member -> restore(snapshot, member, after));
             var starts = members.stream()
-                    .map(member ->
-                            after.startLater(member, new ClusterStart.Rebuilding(formerIds.get(member)), members))
+                    .map(member -> after.startLater(
+                            member, new ClusterStart.Rebuilding(formerIds.get(member), ClusterStart.EXISTING), members))
                     .toList();
             for (var start : starts) {
                 assertThat(formerIds).containsValue(start.join().identity().memberId());
@@ -89,7 +89,7 @@ class RestoredClusterTest {
             var other = TestSnapshots.save(TestSnapshots.store(101), directory.resolve("other"));
             refuseToStartAgain(lost, other, "restore all members from the same backup", servers);
 
-            var rebuilt = servers.start(lost, new ClusterStart.Rebuilding(formerId), members);
+            var rebuilt = servers.start(lost, new ClusterStart.Rebuilding(formerId, ClusterStart.EXISTING), members);
             assertThat(rebuilt.identity().memberId()).isNotEqualTo(formerId);
             TestServers.awaitRole(client, rebuilt.identity().memberId(), Member.Role.VOTER);
         }

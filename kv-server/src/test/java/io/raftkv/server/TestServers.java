@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -164,7 +165,7 @@ final class TestServers implements AutoCloseable {
                 security,
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(members, token, start, false),
+                new InitialCluster(members, token, start, false, Set.of()),
                 TIMERS,
                 limits,
                 ServerConfig.LogKeeping.DEFAULTS,

@@ -7,6 +7,7 @@ import io.raftkv.jepsen.report.ReportInput;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
 import io.raftkv.jepsen.report.ServerRecording;
+import io.raftkv.jepsen.workload.KeyVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -114,7 +115,9 @@ final class Failure {
                 Map.of(),
                 judgement.history(),
                 MessageDiagram.of(judgement.findings(), judgement.history(), retelling),
-                ServerRecording.of(title, judgement.findings(), judgement.history(), retelling));
+                ServerRecording.of(title, judgement.findings(), judgement.history(), retelling),
+                Map.of(),
+                KeyVersions.NONE);
     }
 
     private Map<String, String> configuration() {

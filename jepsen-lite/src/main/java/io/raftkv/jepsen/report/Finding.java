@@ -37,9 +37,4 @@ public record Finding(
                 lines.stream().skip(1).toList(),
                 finding.verdict() instanceof Verdict.Invalid invalid ? invalid.events() : List.of());
     }
-
-    /** Creates a finding that no event proves. */
-    public Finding(String checker, Conclusion conclusion, String headline, List<String> details) {
-        this(checker, conclusion, headline, details, List.of());
-    }
 }

@@ -23,6 +23,7 @@ class EtcdRecoveryTest {
     }
 
     private static MemberStatus status(long member, long leader) {
-        return new MemberStatus(new Header(1, member, 1, 2), "", 0, 0, leader, 2, 9, 8, Member.Role.VOTER, List.of());
+        return new MemberStatus(
+                new Header(1, member, 1, 2), "", 0, 0, leader, 2, 9, 8, Member.Role.VOTER, List.of(), "", 0, "");
     }
 }

@@ -9,6 +9,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.workload.KeyVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +37,17 @@ class CycleDrawingTest {
         var history = new History(events);
         var finding = Finding.of(new TestResult.Finding("append", new AppendChecker().check(history)));
 
-        String page =
-                HtmlReport.page(new ReportInput("cycle", List.of(finding), Map.of(), "", history, MessageDiagram.NONE));
+        String page = HtmlReport.page(new ReportInput(
+                "cycle",
+                List.of(finding),
+                Map.of(),
+                "",
+                Map.of(),
+                history,
+                MessageDiagram.NONE,
+                "",
+                Map.of(),
+                KeyVersions.NONE));
 
         assertThat(page)
                 .contains(

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.workload.KeyVersions;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,12 +82,16 @@ class HtmlReportTest {
                 List.of(new Finding(HOSTILE, Conclusion.VIOLATION, HOSTILE, List.of(HOSTILE), List.of(0))),
                 Map.of(HOSTILE, HOSTILE),
                 HOSTILE,
+                Map.of(),
                 new History(events),
                 new MessageDiagram(
                         List.of(
                                 new MessageRow.Note(1, 1, HOSTILE, MessageRow.Change.NONE),
                                 new MessageRow.Arrow(2, 1, 2, HOSTILE, HOSTILE, MessageRow.Weight.NOTABLE)),
-                        HOSTILE));
+                        HOSTILE),
+                "",
+                Map.of(),
+                KeyVersions.NONE);
 
         Document page = parse(HtmlReport.page(input));
 
@@ -232,7 +237,8 @@ class HtmlReportTest {
                     new History(List.of(fault)),
                     MessageDiagram.NONE,
                     "",
-                    Map.of(first, ""));
+                    Map.of(first, ""),
+                    KeyVersions.NONE);
 
             assertThat(HtmlReport.page(input)).contains(second + " stays down").doesNotContain("S2");
         });
@@ -253,9 +259,19 @@ class HtmlReportTest {
     private static ReportInput withFindings(Conclusion... states) {
         var findings = new ArrayList<Finding>();
         for (var state : states) {
-            findings.add(new Finding("checker", state, "headline", List.of()));
+            findings.add(new Finding("checker", state, "headline", List.of(), List.of()));
         }
-        return new ReportInput("title", findings, Map.of(), "", new History(List.of()), MessageDiagram.NONE);
+        return new ReportInput(
+                "title",
+                findings,
+                Map.of(),
+                "",
+                Map.of(),
+                new History(List.of()),
+                MessageDiagram.NONE,
+                "",
+                Map.of(),
+                KeyVersions.NONE);
     }
 
     private static String body(Document page) {

@@ -4,6 +4,7 @@ import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.workload.KeyVersions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -66,10 +67,13 @@ public final class MadeUpRun {
                                 "progress",
                                 Conclusion.GOOD,
                                 "after healing, the first success came in 312 ms",
+                                List.of(),
                                 List.of()),
-                        new Finding("stale-read", Conclusion.UNKNOWN, "not enough reads to tell", List.of())),
+                        new Finding(
+                                "stale-read", Conclusion.UNKNOWN, "not enough reads to tell", List.of(), List.of())),
                 configuration,
                 "jepsen-lite run --world sim --workload register --nemesis 'partition-one,clock-drift' --time 40s --seed 7",
+                Map.of(),
                 history,
                 new MessageDiagram(
                         List.of(
@@ -84,7 +88,10 @@ public final class MadeUpRun {
                                         "AppendEntries, term 2",
                                         "server is down",
                                         MessageRow.Weight.NOTABLE)),
-                        "made up"));
+                        "made up"),
+                "",
+                Map.of(),
+                KeyVersions.NONE);
     }
 
     private static List<Integer> staleRead(History history) {
@@ -163,6 +170,16 @@ public final class MadeUpRun {
 
     /** A report on what was added that finds nothing. */
     public ReportInput report() {
-        return new ReportInput("made up", List.of(), Map.of(), "", history(), MessageDiagram.NONE);
+        return new ReportInput(
+                "made up",
+                List.of(),
+                Map.of(),
+                "",
+                Map.of(),
+                history(),
+                MessageDiagram.NONE,
+                "",
+                Map.of(),
+                KeyVersions.NONE);
     }
 }

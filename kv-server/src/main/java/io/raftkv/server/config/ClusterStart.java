@@ -29,12 +29,7 @@ public sealed interface ClusterStart {
      * @param damaged id of the damaged member
      * @param otherwise how a server without data starts if the cluster has no such member; never creates a cluster by itself
      */
-    record Rebuilding(long damaged, ClusterStart otherwise) implements ClusterStart {
-        /** For a server that does not add itself. */
-        public Rebuilding(long damaged) {
-            this(damaged, EXISTING);
-        }
-    }
+    record Rebuilding(long damaged, ClusterStart otherwise) implements ClusterStart {}
 
     /**
      * The server joins the cluster if there is one.

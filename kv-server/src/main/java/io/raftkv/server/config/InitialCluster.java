@@ -28,11 +28,6 @@ public record InitialCluster(
         abandoned = Set.copyOf(abandoned);
     }
 
-    /** Abandons no cluster. */
-    public InitialCluster(List<InitialMember> members, String token, ClusterStart start, boolean isForced) {
-        this(members, token, start, isForced, Set.of());
-    }
-
     /**
      * Parses the value of {@code --abandon-cluster}.
      *

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,7 +135,8 @@ class ServerCommandTest {
                                         new InitialMember("n2", new Url(Url.Scheme.HTTP, "10.0.0.2", 2380))),
                                 "tests",
                                 ClusterStart.EXISTING,
-                                false),
+                                false,
+                                Set.of()),
                         new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMinutes(10)),
                         new RequestLimits(7, 1000, 2),
                         new ServerConfig.LogKeeping(10, 3),
@@ -233,7 +235,7 @@ class ServerCommandTest {
         assertThat(parse(Map.of(), "--rebuild-from-peers=f00d", "--initial-cluster-state=existing")
                         .cluster()
                         .start())
-                .isEqualTo(new ClusterStart.Rebuilding(0xf00d));
+                .isEqualTo(new ClusterStart.Rebuilding(0xf00d, ClusterStart.EXISTING));
         assertThatThrownBy(() -> parse(Map.of("RAFTKV_REBUILD_FROM_PEERS", "true")))
                 .hasMessageStartingWith("--rebuild-from-peers 'true': expected the hexadecimal id");
     }

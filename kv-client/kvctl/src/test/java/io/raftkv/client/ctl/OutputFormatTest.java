@@ -390,7 +390,19 @@ class OutputFormatTest {
     @Test
     void statusShowsServersThatAnsweredAndWhyOthersDidNot() {
         var status = new MemberStatus(
-                HEADER, "3.4.23", 20480, 16384, 0xec1314ea52838568L, 2, 13, 13, Member.Role.VOTER, List.of());
+                HEADER,
+                "3.4.23",
+                20480,
+                16384,
+                0xec1314ea52838568L,
+                2,
+                13,
+                13,
+                Member.Role.VOTER,
+                List.of(),
+                "",
+                0,
+                "");
         List<EndpointStatus> statuses = List.of(
                 new EndpointStatus.Answered(Endpoint.parse("127.0.0.1:41379"), status),
                 new EndpointStatus.Failed(Endpoint.parse("127.0.0.1:1"), "no \"answer\""));

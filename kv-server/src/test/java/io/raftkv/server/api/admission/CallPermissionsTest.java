@@ -66,6 +66,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
@@ -172,7 +173,8 @@ class CallPermissionsTest {
                                 List.of(new InitialMember("n1", peerUrls.getFirst())),
                                 "token",
                                 ClusterStart.NEW,
-                                false),
+                                false,
+                                Set.of()),
                         new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), Duration.ofMinutes(10)),
                         RequestLimits.DEFAULTS,
                         ServerConfig.LogKeeping.DEFAULTS,

@@ -52,6 +52,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -318,7 +319,8 @@ class ClientPortsTest {
                 new PeerSecurity.Plaintext(),
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(List.of(new InitialMember("n1", peer.getFirst())), "token", ClusterStart.NEW, false),
+                new InitialCluster(
+                        List.of(new InitialMember("n1", peer.getFirst())), "token", ClusterStart.NEW, false, Set.of()),
                 new ServerTimers(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofMinutes(10)),
                 new RequestLimits(128, maxRequestBytes, 1),
                 ServerConfig.LogKeeping.DEFAULTS,

@@ -559,7 +559,7 @@ class DiagnosisTest {
 
         ServerFacts server() {
             var status =
-                    new MemberStatus(header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors);
+                    new MemberStatus(header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors, "", 0, "");
             String start = "process_start_time_seconds " + (NOW.getEpochSecond() - 3600L * hoursUp) + "\n";
             return new ServerFacts(
                     endpoint(),
