@@ -181,9 +181,6 @@ public record RunReport(
                 own = parent.resolve("seed-" + seed + "-" + number);
             }
             in(own, schedule).write(run);
-            if (directory != null && group.equals(UNCONFIRMED)) {
-                copyServerLogs(directory.resolve("unconfirmed-logs")); // where earlier releases put them
-            }
             return "seed " + seed + " is kept with its logs in " + own;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -6,7 +6,6 @@ import io.raftkv.common.FlagDuration;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.nemesis.NemesisCatalog;
-import io.raftkv.jepsen.nemesis.NemesisKind.Family;
 import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
 import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
 import io.raftkv.jepsen.nemesis.SystemNemeses;
@@ -362,11 +361,7 @@ public final class SystemFile {
         for (YamlValue item : itemsOf(all)) {
             for (String word : item.word().strip().split("[\\s,+]+", -1)) {
                 String name = custom.contains(SystemNemeses.CUSTOM + word) ? SystemNemeses.CUSTOM + word : word;
-                // Earlier releases accepted all faults of links, so the file stays usable for runs that choose their
-                // own.
-                if (!custom.contains(name)
-                        && !possibleFaults().contains(name)
-                        && !NemesisCatalog.isOf(name, Family.LINK)) {
+                if (!custom.contains(name) && !possibleFaults().contains(name)) {
                     throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", possibleFaults())
                             + ", or a name from custom-faults");
                 } else if (NemesisCatalog.has(name, Trait.NEEDS_LEADER)

@@ -181,7 +181,6 @@ class JepsenLiteTest extends CommandTest {
                 .isEqualTo(2);
 
         assertThat(older).hasContent("evidence");
-        assertThat(directory.resolve("unconfirmed-logs")).isNotEmptyDirectory();
         assertThat(directory.resolve("unconfirmed/seed-1/logs")).isNotEmptyDirectory();
     }
 
