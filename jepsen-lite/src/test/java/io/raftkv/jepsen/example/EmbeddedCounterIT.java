@@ -53,7 +53,10 @@ class EmbeddedCounterIT extends ExampleProject {
 
             kill(three);
             kill(fourth);
-            var unusedServer = run("recovered", 2, "recover", "1", "data/1-4");
+            assertThat(run("recovery", 2, "init-from", "1", "data/1-4").waitFor())
+                    .as(output("recovery"))
+                    .isZero();
+            var unusedServer = run("recovered", 2, "start", "1");
             await().atMost(TIMEOUT).until(() -> output("recovered").contains("leads"));
             assertThat(count(2)).isEqualTo("total 3002");
         }

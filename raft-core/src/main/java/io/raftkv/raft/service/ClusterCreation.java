@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,19 +59,6 @@ record ClusterCreation(
 
     /** Data that has been read and checked, and the step that makes it that of the new cluster. */
     private record Content(Runnable writing, CreationGuard.@Nullable Source source) {}
-
-    /** For a server without data that is about to start with these initial members. Returns whether they have a leader. */
-    boolean checkBootstrap(Configuration members) {
-        if (Set.copyOf(members.addresses().values()).size()
-                < members.addresses().size()) {
-            throw new IllegalArgumentException(
-                    "two servers have the same address in " + members.addresses() + "; give each its own");
-        }
-        var others = new HashSet<>(members.members());
-        others.remove(identity.serverId());
-        return requireNoOtherCluster(others, null).stream()
-                .anyMatch(peer -> peer.hasLeader() && peer.clusterId() == identity.clusterId());
-    }
 
     void init(ClientSessions state) {
         MarkerFile.INCOMPLETE.requireAbsent(disk); // an empty cluster must not replace an interrupted restore
@@ -214,7 +200,7 @@ record ClusterCreation(
         Content content;
         try {
             content = reading.get();
-            requireNoOtherCluster(Set.of(), content.source());
+            requireNoOtherCluster(content.source());
         } catch (RuntimeException refused) {
             if (!wasInterrupted) {
                 MarkerFile.INCOMPLETE.clear(disk); // nothing was written, so the server may still join a cluster
@@ -233,27 +219,23 @@ record ClusterCreation(
         }
     }
 
-    /** Returns the running servers that have data. */
-    private List<PeerState> requireNoOtherCluster(Set<Long> otherMembers, CreationGuard.@Nullable Source source) {
+    private void requireNoOtherCluster(CreationGuard.@Nullable Source source) {
         var addresses = new LinkedHashSet<>(known);
         if (source != null) {
             addresses.addAll(source.configuration().addresses().values());
         }
         addresses.remove(address);
-        var own = otherMembers.isEmpty()
-                ? PeerState.creating(address, identity.clusterId(), identity.serverId())
-                : PeerState.EMPTY;
+        var own = PeerState.creating(address, identity.clusterId(), identity.serverId());
         try (var survey = new PeerSurvey(
                 new PeerChannels(network.security()), own, network.maxBackoff().multipliedBy(2))) {
             network.listenAddresses().forEach(survey::listen);
             List<PeerState> running = survey.run(addresses);
             var refusal =
-                    new CreationGuard(identity.clusterId(), otherMembers, source, abandoned).check(running, LOG::warn);
+                    new CreationGuard(identity.clusterId(), Set.of(), source, abandoned).check(running, LOG::warn);
             if (refusal.isPresent()) {
                 throw new StorageException("no cluster is created in data directory " + disk.describe() + ": "
                         + refusal.get().message("abandonCluster(0x%sL)"));
             }
-            return running;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while looking for running servers; no cluster was created", e);

@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.common.DependencyVersions;
 import io.raftkv.common.Payloads;
 import io.raftkv.common.Uninterrupted;
-import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.ApplyException;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
@@ -26,7 +25,6 @@ import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.session.Session;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Addresses;
 import io.raftkv.raft.transport.GrpcTransportConfig;
@@ -37,9 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -271,49 +267,13 @@ public final class RaftServer implements AutoCloseable {
      * The settings of a server. Call {@link #join}, and then {@link #start}. For one thread.
      *
      * <p>Repeated calls of {@code join}, {@code listener}, {@code whileLeader}, {@code meters}, {@code skipEntry} and {@code configure...} add up, in their
-     * order. Of any other setting, and of {@code bootstrap} and {@code join}, the last one counts, and a warning is logged.
+     * order. Of any other setting, the last one counts, and a warning is logged.
      */
     public static final class Builder {
         private final ServerAssembly assembly;
 
         private Builder(ServerAssembly assembly) {
             this.assembly = assembly;
-        }
-
-        /**
-         * Like {@link #bootstrap(Map)}, for servers with the ids 1, 2, 3 and so on.
-         *
-         * @deprecated use {@link #init} once, and {@link #join} at every start
-         */
-        @Deprecated
-        public Builder bootstrap(String... addresses) {
-            var byId = new TreeMap<Long, String>();
-            for (String next : addresses) {
-                byId.put(byId.size() + 1L, next);
-            }
-            return bootstrap(byId);
-        }
-
-        /**
-         * Forms a new cluster with these servers, each of which must be given the same list. A server that has data uses
-         * the members in its log. One without data first looks for running servers, as {@link #init} does.
-         *
-         * @param addresses by id, including this server
-         * @throws IllegalArgumentException if an address is invalid, or this server is not in the list with its address
-         * @deprecated if a majority of the list loses its disks while the others are down, it forms a second cluster. Use {@link #init}
-         *     once, and {@link #join} at every start
-         */
-        @Deprecated
-        public Builder bootstrap(Map<Long, String> addresses) {
-            addresses.values().forEach(Addresses::parse);
-            if (!assembly.address.equals(addresses.get(assembly.identity.serverId()))) {
-                throw new IllegalArgumentException("server " + assembly.identity.serverId() + " at " + assembly.address
-                        + " is not one of " + addresses
-                        + "; a list gives the ids 1, 2, 3 in its order, and a later server uses join");
-            }
-            assembly.members = assembly.replacing("bootstrap or join", Configuration.of(new TreeMap<>(addresses)));
-            assembly.contacts = List.of();
-            return this;
         }
 
         /**
@@ -329,7 +289,6 @@ public final class RaftServer implements AutoCloseable {
             assembly.contacts = Stream.concat(assembly.contacts.stream(), Stream.of(addresses))
                     .distinct()
                     .toList();
-            assembly.members = assembly.replacing("bootstrap or join", Configuration.NONE);
             return this;
         }
 
@@ -442,8 +401,7 @@ public final class RaftServer implements AutoCloseable {
         }
 
         /**
-         * Starts the server, with sessions. If that fails, nothing stays open. An initial member that finds its cluster
-         * running waits up to 10 s until it {@linkplain RaftNode#participation takes part}.
+         * Starts the server, with sessions. If that fails, nothing stays open.
          *
          * @param state that of a server that has never run, in memory or {@linkplain io.raftkv.raft.node.OnDiskState on disk}; a saved
          *     state is loaded into it
@@ -498,21 +456,6 @@ public final class RaftServer implements AutoCloseable {
          */
         public List<String> initFromSurvivors(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
             return assembly.creation().recover(() -> withSessions(states.get()), List.of(survivors), assembly.skipped);
-        }
-
-        /**
-         * Calls {@link #initFromSurvivors} if the directory is empty, and then starts the server.
-         *
-         * @deprecated if the server loses its disk while the other members are down, the same call creates a second cluster. Use the
-         *     separate steps
-         */
-        @Deprecated
-        public RaftServer recover(Supplier<? extends State<ByteBuffer>> states, Path... survivors) {
-            if (Identity.of(NioDisk.open(assembly.directory)).isEmpty()) {
-                initFromSurvivors(states, survivors);
-            }
-            return bootstrap(Map.of(assembly.identity.serverId(), assembly.address))
-                    .start(states.get());
         }
 
         private static ClientSessions withSessions(State<ByteBuffer> state) {

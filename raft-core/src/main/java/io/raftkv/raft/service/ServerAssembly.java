@@ -18,7 +18,6 @@ import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Addresses;
 import io.raftkv.raft.transport.GrpcTransportConfig;
@@ -28,7 +27,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -49,7 +46,6 @@ import org.slf4j.LoggerFactory;
 final class ServerAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
     private static final long GROUP = 1;
-    private static final long PARTICIPATION_SECONDS = 10;
 
     final Identity identity;
     final String address;
@@ -59,9 +55,6 @@ final class ServerAssembly {
     final Set<Long> abandoned = new HashSet<>();
     final Set<String> skipped = new HashSet<>();
     InetSocketAddress listenAddress;
-
-    /** The initial members, for a bootstrap. */
-    Configuration members = Configuration.NONE;
 
     /** The addresses through which a new server joins. */
     List<String> contacts = List.of();
@@ -73,9 +66,6 @@ final class ServerAssembly {
     /** Null for the default. */
     @Nullable
     Duration comparisonInterval;
-
-    /** Whether this start is the first of an initial member whose cluster runs already. */
-    private boolean isLate;
 
     /** An empty one records nothing. */
     MeterRegistry registry = new CompositeMeterRegistry();
@@ -113,31 +103,24 @@ final class ServerAssembly {
     }
 
     RaftNodeConfig nodeConfig() {
-        return node.apply(
-                RaftNodeConfig.of(identity.clusterId(), raft.apply(RaftConfig.of(identity.serverId(), members))));
+        return node.apply(RaftNodeConfig.of(
+                identity.clusterId(), raft.apply(RaftConfig.of(identity.serverId(), Configuration.NONE))));
     }
 
     ClusterCreation creation() {
         return new ClusterCreation(
-                identity, address, directory, NioDisk.open(directory), network(List.of()), known(), abandoned);
+                identity, address, directory, NioDisk.open(directory), network(List.of()), contacts, abandoned);
     }
 
-    private Collection<String> known() {
-        return contacts.isEmpty() ? members.addresses().values() : contacts;
-    }
-
-    /** Checks a new server first. Once its node has started, the directory belongs to its ids and members, even if they are wrong. */
+    /** Checks a new server first. Once its node has started, the directory belongs to its ids, even if they are wrong. */
     private Disk openDisk(IntConsumer checkVersion) {
-        if (members.equals(Configuration.NONE) && contacts.isEmpty()) {
-            throw new IllegalStateException("the server knows no cluster; call bootstrap or join first");
+        if (contacts.isEmpty()) {
+            throw new IllegalStateException("the server knows no cluster; call join first");
         }
         var disk = NioDisk.open(directory);
-        isLate = false;
         requireUnused(disk);
         MarkerFile.INCOMPLETE.requireAbsent(disk);
-        if (contacts.isEmpty() && !hasTakenPart(disk)) {
-            isLate = creation().checkBootstrap(members);
-        } else if (Identity.of(disk).isEmpty()) {
+        if (Identity.of(disk).isEmpty()) {
             checkVersion.accept(join().check());
         }
         return disk;
@@ -184,7 +167,7 @@ final class ServerAssembly {
             var states = new StateService(identity, machine, state);
             var comparison = new StateComparison(peers, states, machine, registry);
             restoreSilence(disk, machine);
-            PoisonEntries.skip(skipped, machine, peers, known());
+            PoisonEntries.skip(skipped, machine, peers, contacts);
             var started = startNode(config, disk, machine, channels, service, List.of(states));
             var server = orClose(started, () -> new RaftServer(config, started, machine, comparison, registry));
             return orClose(server, () -> {
@@ -210,13 +193,6 @@ final class ServerAssembly {
             machine.forbidRepair();
         }
         machine.setDiverged(MarkerFile.DIVERGED.isSet(disk));
-    }
-
-    /** A first start that was interrupted, or waited in vain, leaves an identity, too. */
-    private static boolean hasTakenPart(Disk disk) {
-        return Identity.of(disk)
-                .filter(owner -> RaftStorage.hasTakenPart(disk, owner))
-                .isPresent();
     }
 
     /** See {@link RaftServer.Builder#startNode}. */
@@ -269,15 +245,8 @@ final class ServerAssembly {
 
     private void listenAndJoin(RaftNode<?> started) {
         listeners.forEach(started::addListener);
-        if (!contacts.isEmpty() && started.status().configuration().equals(Configuration.NONE)) {
+        if (started.status().configuration().equals(Configuration.NONE)) {
             join().add();
-        } else if (isLate) {
-            // It needs the confirmation of the others. If one of them failed first, the cluster would have no majority.
-            var unused = started.participation()
-                    .toCompletableFuture()
-                    .orTimeout(PARTICIPATION_SECONDS, TimeUnit.SECONDS)
-                    .handle((confirmed, reportedByTheNode) -> true)
-                    .join();
         }
     }
 

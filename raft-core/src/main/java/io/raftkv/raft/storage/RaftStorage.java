@@ -95,27 +95,6 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /**
-     * Whether the stopped server that owns this directory has ever seen a term, and so belongs to a cluster that exists.
-     *
-     * @throws StorageException if the vote is damaged, or the disk fails
-     */
-    public static boolean hasTakenPart(Disk disk, Identity identity) {
-        try {
-            var lock = disk.lock();
-            try {
-                DataDirectory.prepare(disk, identity);
-                try (var vote = VoteFile.open(disk, identity)) {
-                    return vote.term() > 0;
-                }
-            } finally {
-                release(lock);
-            }
-        } catch (IOException e) {
-            throw new StorageException("data directory " + disk.describe() + " cannot be opened: " + e, e);
-        }
-    }
-
-    /**
      * Replaces the term and vote, so that the log can be read even if they are damaged. No server may ever start with
      * the directory afterwards.
      */

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Init, restore and recovery of a {@link RaftServer}. */
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class ClusterCreationTest extends LoopbackServers {
 
     @Test
@@ -30,28 +29,36 @@ class ClusterCreationTest extends LoopbackServers {
         var unused = servers.get(1L).propose(bytes(5)).join();
         servers.get(1L).close();
         Path survivor = directory.resolve("7-1");
-        assertThatThrownBy(() -> builder(CLUSTER, 2).recover(Sum::new, survivor))
+        assertThatThrownBy(() -> builder(CLUSTER, 2).initFromSurvivors(Sum::new, survivor))
                 .hasMessageContaining("another id");
-        assertThatThrownBy(() -> builder(8, 2).recover(Sum::new, directory.resolve("typo")))
+        assertThatThrownBy(() -> builder(8, 2).initFromSurvivors(Sum::new, directory.resolve("typo")))
                 .hasMessageContaining("typo is not the data directory");
 
+        builder(8, 2).initFromSurvivors(Sum::new, survivor);
         for (long expected = 6; expected <= 7; expected++) {
-            try (var server = builder(8, 2).recover(Sum::new, survivor)) {
+            try (var server = builder(8, 2).join(address(2)).start(new Sum())) {
                 assertThat(server.propose(bytes(1)).join()).isEqualTo(bytes(expected));
             }
+            assertThatThrownBy(() -> builder(8, 2).initFromSurvivors(Sum::new, survivor))
+                    .hasMessageContaining("created only once");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bootstrap", "recover"})
+    @ValueSource(strings = {"init", "initFromSurvivors"})
     @Tag("slow")
     void firstServerThatLosesItsDiskDoesNotContinueAsASecondCluster(String call) throws IOException {
         startAlone();
         var unused = servers.get(1L).propose(bytes(5)).join();
         servers.get(1L).close();
-        Function<RaftServer.Builder, RaftServer> create = first -> call.equals("recover")
-                ? first.recover(Sum::new, directory.resolve("7-1"))
-                : first.bootstrap(address(1)).start(new Sum());
+        Function<RaftServer.Builder, RaftServer> create = first -> {
+            if (call.equals("init")) {
+                first.init(new Sum());
+            } else {
+                first.initFromSurvivors(Sum::new, directory.resolve("7-1"));
+            }
+            return first.join(address(1)).start(new Sum());
+        };
         servers.put(1L, create.apply(builder(8, 1)));
         var second = builder(8, 2).join(address(1));
         servers.put(2L, second.start(new Sum()));
@@ -78,7 +85,8 @@ class ClusterCreationTest extends LoopbackServers {
         await().until(failure::isDone);
         assertThatThrownBy(servers.get(1L).node().read()::join).hasMessageContaining("another bootstrap or recovery");
         assertThat(servers.get(2L).node().failure().toCompletableFuture()).isNotDone();
-        assertThatThrownBy(() -> create.apply(builder(8, 1))).hasMessageContaining("delete the file DUPLICATE");
+        assertThatThrownBy(() -> builder(8, 1).join(address(1)).start(new Sum()))
+                .hasMessageContaining("delete the file DUPLICATE");
     }
 
     @Test

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class LargeStatesTest extends LoopbackServers {
 
     private RaftServer start(long cluster, long id, long contact) {
@@ -92,9 +91,8 @@ class LargeStatesTest extends LoopbackServers {
         for (long id : List.of(1L, 2L, 3L)) {
             servers.put(
                     id,
-                    builder(CLUSTER, id)
+                    initialMember(id, 3)
                             .configureNode(node -> node.withPersistEvery(new RaftNodeConfig.PersistEvery(100, 1 << 30)))
-                            .bootstrap(address(1), address(2), address(3))
                             .start(new FileSum() {
                                 @Override
                                 public void checkpoint(Path target) throws IOException {

@@ -18,12 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class LeaderJobsTest extends LoopbackServers {
 
     private RaftServer startWith(Leadership.Job job) {
-        servers.put(
-                1L, builder(CLUSTER, 1).bootstrap(address(1)).whileLeader(job).start(new Sum()));
+        servers.put(1L, initialMember(1, 1).whileLeader(job).start(new Sum()));
         return servers.get(1L);
     }
 

@@ -43,7 +43,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limit on requests, with a real server on loopback. {@link RaftServerTest} has that on responses. */
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class LimitedCallsTest {
     private static final long CLUSTER = 7;
     private static final int MIB = 1 << 20;
@@ -188,12 +187,14 @@ class LimitedCallsTest {
     private RaftClient start() throws IOException {
         port = FreePorts.pick();
         var address = "127.0.0.1:" + port;
-        opened.add(RaftServer.builder(CLUSTER, 1, address, directory.resolve("data"))
+        var builder = RaftServer.builder(CLUSTER, 1, address, directory.resolve("data"))
                 .security(security)
                 .configureNode(node -> node.withRequests(node.maxPendingRequests(), TIMEOUT))
                 .serveClients()
-                .bootstrap(address)
-                .start(new Counted()));
+                .configureTransport(network -> network.withBackoff(network.minBackoff(), Duration.ofMillis(200)))
+                .join(address);
+        builder.init(new Counted());
+        opened.add(builder.start(new Counted()));
         var client = new RaftClient(CLUSTER, List.of(address), security, TIMEOUT, TIMEOUT);
         opened.add(client);
         var unused = client.members().join();

@@ -3,8 +3,15 @@ package io.raftkv.raft.service;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkv.common.FreePorts;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.session.Sum;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.PeerSecurity;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -21,7 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The base of tests with real servers and clients on loopback. Closes them after each test. */
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 abstract class LoopbackServers {
     static final long CLUSTER = 7;
     static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -41,17 +48,28 @@ abstract class LoopbackServers {
     }
 
     void startAlone() {
-        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Sum()));
+        servers.put(1L, initialMember(1, 1).start(new Sum()));
     }
 
     void startThree() {
         for (long id = 1; id <= 3; id++) {
-            servers.put(
-                    id,
-                    builder(CLUSTER, id)
-                            .bootstrap(address(1), address(2), address(3))
-                            .start(new Sum()));
+            servers.put(id, initialMember(id, 3).start(new Sum()));
         }
+    }
+
+    /** Server {@code id} of a cluster that begins with the servers 1 to {@code size}, which is faster than to add them one by one. */
+    RaftServer.Builder initialMember(long id, int size) {
+        var members = new TreeMap<Long, String>();
+        LongStream.rangeClosed(1, size).forEach(member -> members.put(member, address(member)));
+        Disk disk = NioDisk.open(directory.resolve(CLUSTER + "-" + id));
+        if (Identity.of(disk).isEmpty()) { // a server with data does not ask to be added
+            RaftStorage.open(disk, new Identity(CLUSTER, id), StorageOptions.DEFAULTS)
+                    .close();
+        }
+        return builder(CLUSTER, id)
+                .join(members.values().toArray(String[]::new))
+                .configureRaft(raft -> RaftConfig.of(id, Configuration.of(members))
+                        .withTimers(raft.electionTimeout(), raft.heartbeatInterval()));
     }
 
     /** Starts a server of a cluster that server 1 has created, or restarts it. */

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real servers and clients on loopback. */
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class RaftServerTest extends LoopbackServers {
     private static final int MIB = 1 << 20;
     private static final int SESSION_BYTES = 41;
@@ -112,9 +111,7 @@ class RaftServerTest extends LoopbackServers {
                                 .join()
                                 .contains(3));
 
-        var server = builder(CLUSTER, 3)
-                .bootstrap(address(1), address(2), address(3))
-                .start(new Sum());
+        var server = initialMember(3, 3).start(new Sum());
         servers.put(3L, server);
         var refusal = new CompletableFuture<Throwable>();
         server.node().addListener(new RaftListener() {
@@ -153,19 +150,8 @@ class RaftServerTest extends LoopbackServers {
     }
 
     @Test
-    void newClusterWithTwoServersAtOneAddressIsRefused() {
-        var builder = builder(CLUSTER, 1).bootstrap(address(1), address(2), address(2));
-
-        assertThatThrownBy(() -> builder.start(new Sum())).hasMessageContaining("two servers have the same address");
-    }
-
-    @Test
     void waitForTheFirstMembersEndsWhenTheServerIsClosedAndNotByTheTimeoutOfAnotherCaller() {
-        servers.put(
-                1L,
-                builder(CLUSTER, 1)
-                        .bootstrap(address(1), address(2), address(3))
-                        .start(new Sum()));
+        servers.put(1L, initialMember(1, 3).start(new Sum()));
         var node = servers.get(1L).node();
         var waiting = node.participation().toCompletableFuture();
         var unused = waiting.whenComplete((nothing, stopped) -> node.close());
@@ -182,8 +168,7 @@ class RaftServerTest extends LoopbackServers {
         int limit = 4 << 10;
         LongConsumer start = id -> servers.put(
                 id,
-                builder(CLUSTER, id)
-                        .bootstrap(address(1), address(2), address(3))
+                initialMember(id, 3)
                         .configureTransport(transport -> transport.withLimits(limit, 64 * MIB))
                         .start(new Zeros()));
         start.accept(1);
@@ -205,8 +190,7 @@ class RaftServerTest extends LoopbackServers {
     void onlyMemberTakesCommandsThatItsTransportCouldNotCarry() {
         servers.put(
                 1L,
-                builder(CLUSTER, 1)
-                        .bootstrap(address(1))
+                initialMember(1, 1)
                         .configureTransport(transport -> transport.withLimits(4 << 10, MIB))
                         .start(new Zeros()));
 
@@ -216,11 +200,9 @@ class RaftServerTest extends LoopbackServers {
     @Test
     void callerMayReuseTheBufferOfARequestThatWaits() {
         var zeros = new Zeros();
-        var members = new String[] {address(1), address(2)};
         servers.put(
                 1L,
-                builder(CLUSTER, 1)
-                        .bootstrap(members)
+                initialMember(1, 2)
                         .configureNode(node -> node.withRequests(node.maxPendingRequests(), TIMEOUT))
                         .start(zeros));
         var client = client(CLUSTER, 1);
@@ -230,7 +212,7 @@ class RaftServerTest extends LoopbackServers {
         for (long size = 1; size <= 6; size++) {
             answers.add(client.propose(buffer.putLong(0, size)));
         }
-        servers.put(2L, builder(CLUSTER, 2).bootstrap(members).start(new Zeros()));
+        servers.put(2L, initialMember(2, 2).start(new Zeros()));
 
         assertThat(answers).extracting(answer -> answer.join().remaining()).containsExactly(0, 1, 2, 3, 4, 5, 6);
     }
@@ -273,8 +255,7 @@ class RaftServerTest extends LoopbackServers {
         var meters = new SimpleMeterRegistry();
         UnaryOperator<RaftServer.Builder> comparing =
                 each -> each.meters(meters).compareStatesEvery(Duration.ofMillis(1));
-        servers.put(
-                1L, comparing.apply(builder(CLUSTER, 1)).bootstrap(address(1)).start(new Sum()));
+        servers.put(1L, comparing.apply(initialMember(1, 1)).start(new Sum()));
         var diverging = new Sum();
         servers.put(2L, comparing.apply(builder(CLUSTER, 2)).join(address(1)).start(diverging));
         var unused = servers.get(2L).propose(bytes(5)).join();
@@ -317,7 +298,7 @@ class RaftServerTest extends LoopbackServers {
     @Test
     void clientsThatDoNotReadHoldLimitedMemoryAndOnlyDelayTheLargeAnswersOfOthers() {
         var state = new Zeros();
-        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(state));
+        servers.put(1L, initialMember(1, 1).start(state));
         var reading = client(CLUSTER, 1);
         var unused = reading.query(bytes(1)).join();
         var stuck = new ArrayList<ManagedChannel>();
@@ -399,11 +380,9 @@ class RaftServerTest extends LoopbackServers {
 
     @Test
     void serverServesNoClientUnlessItIsAskedTo() {
-        servers.put(
-                1L,
-                RaftServer.builder(CLUSTER, 1, address(1), directory)
-                        .bootstrap(address(1))
-                        .start(new Sum()));
+        builder(CLUSTER, 1).init(new Sum());
+        var withoutClients = RaftServer.builder(CLUSTER, 1, address(1), directory.resolve("7-1"));
+        servers.put(1L, withoutClients.join(address(1)).start(new Sum()));
 
         assertThatThrownBy(client(CLUSTER, 1).propose(bytes(1))::join).hasMessageContaining("serveClients()");
     }

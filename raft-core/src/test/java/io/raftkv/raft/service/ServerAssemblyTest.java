@@ -24,13 +24,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings, the start, the limits and the meters of a server. */
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 class ServerAssemblyTest extends LoopbackServers {
 
     @Test
     void settingsThatAreGivenTwiceAddUpOrAreReported() {
         var registries = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
-        var builder = builder(CLUSTER, 1)
+        var builder = initialMember(1, 1)
                 .meters(registries.getFirst())
                 .meters(registries.getLast())
                 .configureRaft(raft -> raft.withRetainedEntries(1))
@@ -38,7 +37,9 @@ class ServerAssemblyTest extends LoopbackServers {
                 .configureNode(node -> node)
                 .configureTransport(network -> network.withServices(List.of()));
         try (var log = new LogRecorder()) {
-            builder.join(address(2)).bootstrap(address(1)).bootstrap(address(1));
+            builder.compareStatesEvery(Duration.ofHours(1))
+                    .compareStatesEvery(TIMEOUT)
+                    .compareStatesEvery(TIMEOUT);
             assertThat(log.lines("given twice")).hasSize(1);
         }
         var server = builder.start(new Sum());
@@ -96,10 +97,9 @@ class ServerAssemblyTest extends LoopbackServers {
     @ValueSource(ints = {1_000, 100_000})
     void withoutAMajorityCommandsTimeOutAndAreBoundedInBytes(int size) {
         var registry = new SimpleMeterRegistry();
-        var server = builder(CLUSTER, 1)
+        var server = initialMember(1, 2)
                 .configureNode(node -> node.withRequests(1_000, Duration.ofDays(1)))
                 .meters(registry)
-                .bootstrap(address(1), address(2))
                 .start(new Sum());
         servers.put(1L, server);
         assertThatThrownBy(server.propose(bytes(1), Duration.ofMillis(10))::join)
@@ -114,20 +114,5 @@ class ServerAssemblyTest extends LoopbackServers {
         assertThat(pending.value()).isPositive().isLessThanOrEqualTo(32 << 20);
         server.node().close();
         await().until(() -> pending.value() == 0);
-    }
-
-    @Test
-    void initialMemberThatStartsLateTakesPartWhenItsStartReturns() {
-        for (long id = 1; id <= 3; id++) {
-            if (id == 3) {
-                servers.get(1L).propose(bytes(1)).join();
-            }
-            servers.put(
-                    id,
-                    builder(CLUSTER, id)
-                            .bootstrap(address(1), address(2), address(3))
-                            .start(new Sum()));
-        }
-        assertThat(servers.get(3L).node().participation()).isCompleted();
     }
 }

@@ -10,7 +10,6 @@ import io.raftkv.jepsen.sequence.bootstrap.Machine.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,11 +95,10 @@ public final class BootstrapSequence {
     }
 
     private void install() {
-        var modes = new ArrayList<>(List.of(Mode.BOOTSTRAP, Mode.BOOTSTRAP));
-        modes.addAll(isLibrary ? List.of() : List.of(Mode.AUTO));
-        modes.addAll(List.of(Mode.JOIN, Mode.JOIN));
-        Mode mode = run.pick(modes);
-        joining = isLibrary ? Mode.JOIN : mode == Mode.BOOTSTRAP ? Mode.EXISTING : mode;
+        Mode mode = isLibrary
+                ? Mode.JOIN
+                : run.pick(List.of(Mode.BOOTSTRAP, Mode.BOOTSTRAP, Mode.AUTO, Mode.JOIN, Mode.JOIN));
+        joining = mode == Mode.BOOTSTRAP ? Mode.EXISTING : mode;
         Machine first = three.getFirst();
         var initial = run.chance(35) ? List.of(first) : three;
         for (Machine machine : site.machines) {
@@ -262,17 +260,11 @@ public final class BootstrapSequence {
         } else {
             isSound = false; // the same command as last time
         }
-        boolean isComplete = true;
-        if (isLibrary && run.chance(50)) {
-            machine.mode = Mode.RECOVER;
-            site.start(List.of(machine));
-        } else {
-            isComplete = create(
-                    machine,
-                    new Creation("recover", machine.writesOfSurvivors, site.histories.highestRevision()),
-                    () -> deployment.recover(machine));
-            start(machine);
-        }
+        boolean isComplete = create(
+                machine,
+                new Creation("recover", machine.writesOfSurvivors, site.histories.highestRevision()),
+                () -> deployment.recover(machine));
+        start(machine);
         if (isAlone && isComplete && isSound) {
             requireService(List.of(machine), "a recovery");
             mayGrow(List.of(machine));

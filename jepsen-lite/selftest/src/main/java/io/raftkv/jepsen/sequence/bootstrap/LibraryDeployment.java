@@ -19,11 +19,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A service on {@link RaftServer}, whose state is a list of numbers. */
-@SuppressWarnings("deprecation") // bootstrap and recover must keep working
 final class LibraryDeployment implements Deployment {
 
     private static String address(Machine machine) {
@@ -37,20 +35,13 @@ final class LibraryDeployment implements Deployment {
         for (long cluster : machine.abandoned) {
             builder.abandonCluster(cluster);
         }
-        return machine.mode == Machine.Mode.BOOTSTRAP
-                ? builder.bootstrap(machine.listed.stream()
-                        .collect(Collectors.toMap(each -> (long) each.number, LibraryDeployment::address)))
-                : builder.join(
-                        machine.listed.stream().map(LibraryDeployment::address).toArray(String[]::new));
+        return builder.join(
+                machine.listed.stream().map(LibraryDeployment::address).toArray(String[]::new));
     }
 
     @Override
     public Server start(Machine machine) {
-        return new Running(
-                machine.clusterId,
-                machine.mode == Machine.Mode.RECOVER
-                        ? builder(machine).recover(Numbers::new, machine.survivors.toArray(Path[]::new))
-                        : builder(machine).start(new Numbers()));
+        return new Running(machine.clusterId, builder(machine).start(new Numbers()));
     }
 
     @Override

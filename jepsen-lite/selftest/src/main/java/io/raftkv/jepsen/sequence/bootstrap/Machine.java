@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class Machine {
     /** What the configuration tells a server without data. */
     enum Mode {
-        /** {@code new}, or {@code bootstrap}. */
+        /** {@code new}. */
         BOOTSTRAP,
         /** {@code auto}, with automatic rebuilds. */
         AUTO,
         EXISTING,
         /** The configuration that is right for every start. */
-        JOIN,
-        /** The library's call that recovers and starts. */
-        RECOVER
+        JOIN
     }
 
     final int number;

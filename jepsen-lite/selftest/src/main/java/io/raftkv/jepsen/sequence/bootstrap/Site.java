@@ -46,10 +46,7 @@ final class Site implements AutoCloseable {
             run.note("start: " + machine + " " + machine.mode + machine.listed + (machine.isForced ? " force" : "")
                     + (machine.rebuildOf == 0 ? "" : " rebuild") + (machine.abandoned.isEmpty() ? "" : " abandon"));
             if (machine.isBlank && machine.mode != Mode.JOIN && machine.mode != Mode.EXISTING) {
-                machine.creations.add(
-                        machine.mode == Mode.RECOVER
-                                ? new Creation("recover call", machine.writesOfSurvivors, 0)
-                                : new Creation("bootstrap", Set.of(), 0));
+                machine.creations.add(new Creation("bootstrap", Set.of(), 0));
             }
             machine.creations.forEach(each -> noteFirstAttempt(machine, each));
             if (machine.lastAck != null && mayBecomeNewMember(machine)) {
