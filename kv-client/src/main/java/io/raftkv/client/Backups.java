@@ -37,7 +37,7 @@ public final class Backups {
     /** As {@link Target#addedRevisions}: raises the revision above all that clients may have seen, also after earlier restores. */
     public static final long ABOVE_ALL_REVISIONS = Long.MIN_VALUE;
 
-    /** What a server adds instead, if it is of an earlier release or its clock is behind. */
+    /** What a server adds instead, if its clock is behind. */
     private static final long FALLBACK_BUMP = 1_000_000_000;
 
     private static final int PART_BYTES = 64 << 10;

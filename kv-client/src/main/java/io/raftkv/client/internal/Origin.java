@@ -32,7 +32,7 @@ public record Origin(Endpoint endpoint, long clusterId, Map<Long, Long> nonces) 
             if (!untold.code().equals("UNIMPLEMENTED")) {
                 throw untold;
             }
-            return this; // an etcd, or an earlier release
+            return this; // an etcd
         }
     }
 

@@ -132,7 +132,7 @@ public final class LeaseRequests {
     /**
      * The remaining time of a lease and, if requested, its keys, which the caller then needs permission to read. The time is
      * the leader's, because a member that was down or cut off has begun to count late, and would promise too much. If the
-     * leader does not tell it, such as one of an earlier release, it is this member's.
+     * leader does not tell it, it is this member's.
      */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
             LeaseTimeToLiveRequest request, Caller caller, ResponseLimit limit) {

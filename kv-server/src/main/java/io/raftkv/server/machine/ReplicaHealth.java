@@ -5,8 +5,6 @@ import io.micrometer.core.instrument.Meter;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.route.RoutingTable;
-import io.raftkv.server.catalog.Assignment;
-import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.FirstKeyspace;
 import io.raftkv.server.keyspace.ReplicaSurvey;
@@ -135,25 +133,6 @@ public final class ReplicaHealth implements ReplicaSurvey {
                 }
             } catch (PeerClient.NoAnswerException silent) {
                 LOG.debug("a member did not describe its replicas url={} cause={}", url, silent.getMessage());
-                if (silent.isOfEarlierRelease() && confirm) {
-                    believeCatalog(id, url, states);
-                }
-            }
-        }
-    }
-
-    /** During an upgrade, a member that reaches a majority counts with the replicas that the catalog lists for it. */
-    private void believeCatalog(long id, Url url, Map<Long, State> states) {
-        if (machine.peers().confirmedSurvey(List.of(url)).values().stream()
-                .anyMatch(answer -> answer.getMemberId() == id)) {
-            states.put(id, new State(true, List.of(), /* requiresUser= */ false));
-            for (Keyspace keyspace : first.store().catalog().keyspaces()) {
-                Assignment there = keyspace.replicaOn(id);
-                if (there != null) {
-                    states.put(
-                            there.server(),
-                            new State(keyspace.votes(there) && !there.isLost(), List.of(), /* requiresUser= */ false));
-                }
             }
         }
     }

@@ -69,16 +69,8 @@ public final class PeerClient {
     public static final class NoAnswerException extends Exception {
         private static final long serialVersionUID = 1;
 
-        private final boolean isOfEarlierRelease;
-
         private NoAnswerException(Status status) {
             super(reason(status).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "));
-            this.isOfEarlierRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
-        }
-
-        /** Whether the server runs, but does not know the question. */
-        public boolean isOfEarlierRelease() {
-            return isOfEarlierRelease;
         }
     }
 
@@ -274,18 +266,11 @@ public final class PeerClient {
                 .getIsDraining();
     }
 
-    /** Asks a server why a member must not be restarted now. A server of an earlier release knows no reason. */
+    /** Asks a server why a member must not be restarted now. */
     public List<String> obstaclesToRestart(Url url, long member) throws NoAnswerException {
         var request = DismissRequest.newBuilder().setMemberId(member).build();
-        try {
-            return ask(url, PeerDiscoveryGrpc.getOkToRestartMethod(), request, JOIN_TIMEOUT)
-                    .getObstaclesList();
-        } catch (NoAnswerException e) {
-            if (e.isOfEarlierRelease()) {
-                return List.of();
-            }
-            throw e;
-        }
+        return ask(url, PeerDiscoveryGrpc.getOkToRestartMethod(), request, JOIN_TIMEOUT)
+                .getObstaclesList();
     }
 
     /** Asks a server how its replicas are doing. */

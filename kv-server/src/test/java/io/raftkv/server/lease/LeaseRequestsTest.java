@@ -60,9 +60,9 @@ class LeaseRequestsTest {
     }
 
     @Test
-    void underALeaderOfAnEarlierReleaseTheTimeIsTheFollowers() {
+    void ifTheLeaderDoesNotAnswerTheTimeIsTheFollowers() {
         leases.askLeaderWith(
-                (asked, lease) -> CompletableFuture.failedFuture(Status.UNIMPLEMENTED.asRuntimeException()));
+                (asked, lease) -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
         member.letPass(Duration.ofSeconds(30));
 
         assertThat(secondsLeft(LEASE)).isBetween(TTL - 32, TTL - 29);

@@ -133,12 +133,6 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         differingIndex = index;
     }
 
-    /** Whether the leader's state may replace one that differs. */
-    @Internal
-    public boolean isRepairable() {
-        return isRepairable;
-    }
-
     /** Lets a state that differs stay as it is. */
     @Internal
     public void forbidRepair() {

@@ -31,7 +31,7 @@ record Silencing(List<ChecksumResponse> answers, Collection<Long> voters) {
     }
 
     private static boolean coversApplication(ChecksumResponse answer) {
-        return answer.hasApplicationChecksum() && !answer.getOmitsState();
+        return !answer.getOmitsState();
     }
 
     private static boolean haveSameData(ChecksumResponse one, ChecksumResponse other) {

@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the states of the running members, and tells those that differ from a majority. Raft gives all servers the same commands, but
- * cannot notice a state that applies them differently. Nothing goes into the log, where a server of an earlier release would take it
- * for a command.
+ * cannot notice a state that applies them differently. Nothing goes into the log.
  */
 final class StateComparison {
     private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
@@ -105,7 +104,8 @@ final class StateComparison {
         calls.add(StatePeers.inBackground(() -> own.checksumFrom(request.getFromIndex())));
         List<ChecksumResponse> answers = StatePeers.answersOf(calls);
         answers.removeIf(answer -> !members.contains(answer.getServer()));
-        List<ChecksumResponse> ofStates = coveringTheState(answers);
+        List<ChecksumResponse> ofStates =
+                answers.stream().filter(answer -> !answer.getOmitsState()).toList();
         boolean hasOnlySessions = ofStates.isEmpty() && !answers.isEmpty();
         StateChecksums result = atMostCommonIndex(hasOnlySessions ? answers : ofStates, members);
         tellMembers(result, answers, members, node.status().leader());
@@ -118,14 +118,6 @@ final class StateComparison {
         }
         log(result);
         return result;
-    }
-
-    /** An earlier release does not say what it has covered, and is assumed to be like the others. */
-    private static List<ChecksumResponse> coveringTheState(List<ChecksumResponse> answers) {
-        boolean anyOmits = answers.stream().anyMatch(ChecksumResponse::getOmitsState);
-        return answers.stream()
-                .filter(answer -> !(answer.hasOmitsState() ? answer.getOmitsState() : anyOmits))
-                .toList();
     }
 
     /** The leader is told first, because the others load its state unless it is silenced. */
@@ -158,7 +150,6 @@ final class StateComparison {
                 .setAnswer(answer)
                 .setDiffers(isOutvoted)
                 .setIsOutvoted(isOutvoted)
-                .setCanRepair(true)
                 .build();
         if (answer.getServer() == identity.serverId()) {
             return StatePeers.inBackground(() -> own.accept(report));
@@ -171,7 +162,7 @@ final class StateComparison {
     private void log(StateChecksums result) {
         if (!result.notCompared().isEmpty()) {
             LOG.info(
-                    "some states were not compared, because their servers are down, behind, or of an earlier release servers={}",
+                    "some states were not compared, because their servers are down or behind servers={}",
                     result.notCompared().stream().map(Long::toHexString).toList());
         }
         if (result.differ()) {

@@ -119,8 +119,7 @@ final class StateService extends RaftStatesGrpc.RaftStatesImplBase {
 
     /** Blocks. Returns the report. */
     synchronized ComparisonReport accept(ComparisonReport report) {
-        // Without a repair, each false alarm would silence a server for good, so that needs the program's consent.
-        boolean silences = report.getIsOutvoted() && (report.getCanRepair() || !machine.isRepairable());
+        boolean silences = report.getIsOutvoted();
         if (report.getAnswer().equals(lastAnswer) && (silences || !report.getDiffers())) {
             machine.differsAt(report.getAnswer().getIndex());
             machine.setDiverged(silences);

@@ -145,27 +145,6 @@ class DifferingStatesTest extends LoopbackServers {
         assertThat(directory.resolve("7-3/DIVERGED")).doesNotExist();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void leaderThatCannotRepairSilencesOnlyAMemberThatHasAskedForIt(boolean hasAsked) {
-        var sessions = new ClientSessions(new Sum());
-        var machine = StoredStateMachine.of(NioDisk.open(directory), sessions);
-        if (hasAsked) {
-            machine.forbidRepair();
-        }
-        var service = new StateService(new Identity(CLUSTER, 1), machine, sessions);
-        var report = ComparisonReport.newBuilder()
-                .setAnswer(service.checksumFrom(0))
-                .setDiffers(true)
-                .setIsOutvoted(true);
-
-        var unused = service.accept(report.build());
-        assertThat(machine.hasDiverged()).isEqualTo(hasAsked);
-
-        unused = service.accept(report.setCanRepair(true).build());
-        assertThat(machine.hasDiverged()).isTrue();
-    }
-
     /** A leader may repeat the offer of the snapshot with which this member has joined. */
     @Test
     void snapshotFromBeforeTheDifferenceIsNoRepair() {
@@ -178,7 +157,6 @@ class DifferingStatesTest extends LoopbackServers {
                 .setAnswer(service.checksumFrom(0))
                 .setDiffers(true)
                 .setIsOutvoted(true)
-                .setCanRepair(true)
                 .build());
 
         assertThat(accepted.getAnswer().getIndex()).isEqualTo(10);

@@ -10,7 +10,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.server.budget.LimitUsage;
 import io.raftkv.server.config.ClientLimits;
 import io.raftkv.server.mvcc.KvError;
@@ -198,19 +197,15 @@ public final class OpenCalls implements ServerInterceptor {
                 limit.explain(failure);
             }
             var method = getMethodDescriptor().getFullMethodName();
-            if (hadNoEffect(failure, method) && !trailers.containsKey(EFFECT)) {
+            if (hadNoEffect(failure) && !trailers.containsKey(EFFECT)) {
                 trailers.put(EFFECT, "none");
             }
             return UnimplementedServices.explain(failure, method);
         }
 
-        /**
-         * Whether the call was refused for lack of space and certainly had no effect. Compact is excluded: it may be forwarded to
-         * an earlier release, which returns {@code NO_SPACE} even after it has compacted.
-         */
-        private static boolean hadNoEffect(Status status, String method) {
-            return KvError.NO_SPACE.text().equals(status.getDescription())
-                    && !method.equals(KVGrpc.getCompactMethod().getFullMethodName());
+        /** Whether the call was refused for lack of space and certainly had no effect. */
+        private static boolean hadNoEffect(Status status) {
+            return KvError.NO_SPACE.text().equals(status.getDescription());
         }
 
         synchronized void endUnlessServed() {

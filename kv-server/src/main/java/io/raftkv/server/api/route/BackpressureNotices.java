@@ -47,7 +47,7 @@ final class BackpressureNotices {
         }
     }
 
-    /** Ignores the answers: a machine of an earlier release does not know the method. */
+    /** Ignores the answers. */
     private void send() {
         var byMachine = new HashMap<Channel, Set<CallOrigin>>();
         synchronized (this) {

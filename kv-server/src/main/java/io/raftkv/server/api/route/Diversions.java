@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * not help, because etcd's clients keep using a server as long as they are connected to it. Thread-safe.
  *
  * <p>Calls are diverted only to replicas that have just completed a linearizable read several times as fast. Without one, as during an
- * election, while all members are slow, or while the others run an earlier release, they stay here. So do calls about this member, changes
+ * election or while all members are slow, they stay here. So do calls about this member, changes
  * of the members, and serializable reads, unless the replica lacks a {@linkplain ReturnedRevisions revision that was returned}.
  */
 public final class Diversions {

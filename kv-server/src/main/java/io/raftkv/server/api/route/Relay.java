@@ -75,9 +75,6 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private boolean isHalfClosed;
     private boolean hasEnded;
 
-    /** Whether the other machine says when it wants requests. One of an earlier release does not. */
-    private boolean getsSignals;
-
     /** How many more requests the client may be asked for. Negative while it has been asked for too many. */
     private long owedRequests;
 
@@ -185,9 +182,6 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         if (!isAccepted) {
             early.add(encoded);
         }
-        if (!getsSignals) {
-            owedRequests++;
-        }
         if (replica != null) {
             replica.sendMessage(encoded);
             askClient();
@@ -289,8 +283,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         public void onHeaders(Metadata accepted) {
             synchronized (Relay.this) {
                 isAccepted = true;
-                getsSignals = accepted.containsKey(Signals.HEADER);
-                owedRequests = getsSignals ? -FIRST_REQUESTS : owedRequests;
+                owedRequests = -FIRST_REQUESTS;
                 early.clear();
                 if (!hasEnded) {
                     client.sendHeaders(new Metadata());

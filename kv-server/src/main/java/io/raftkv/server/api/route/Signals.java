@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends a {@link Signal} among the responses of a forwarded call; see {@code forwarding.proto}. */
 final class Signals {
 
-    /** Among the response headers of a machine that sends signals. */
+    /** Among the response headers. A forwarding machine of build 1814 expects signals only if it is there. */
     static final Metadata.Key<String> HEADER = Metadata.Key.of("raftkv-signals", Metadata.ASCII_STRING_MARSHALLER);
 
     /** A smaller response is not announced. */

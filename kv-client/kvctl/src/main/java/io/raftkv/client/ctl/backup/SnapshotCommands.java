@@ -154,7 +154,7 @@ public final class SnapshotCommands extends Subcommand {
             if (!failed.code().equals("UNIMPLEMENTED")) {
                 throw failed;
             }
-            return client.snapshot(endpoint, output); // an etcd, or an earlier release
+            return client.snapshot(endpoint, output); // an etcd
         }
     }
 
@@ -173,7 +173,7 @@ public final class SnapshotCommands extends Subcommand {
         }
     }
 
-    /** Servers of earlier releases would send a snapshot that lacks them. */
+    /** Servers of build 1814 would send a snapshot that lacks them. */
     private boolean hasFurtherKeyspaces(Endpoint endpoint) {
         try (var direct = kvctl().connect(List.of(endpoint))) {
             return !direct.keyspaces().localOverview("").list().keyspaces().isEmpty();

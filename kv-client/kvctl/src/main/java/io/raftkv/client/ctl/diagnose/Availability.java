@@ -369,11 +369,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
     private void checkLeaderChanges() {
         for (var server : facts.servers()) {
             var metrics = server.metrics();
-            double seen = metrics.value("etcd_server_leader_changes_seen_total");
-            // Older servers count up to three times for each leader.
-            boolean isInflated = metrics.all("raft_leaders_seen_total").isEmpty()
-                    && !metrics.all("raft_leader_changes_total").isEmpty();
-            double changes = (isInflated ? Math.ceil(seen / 3) : seen) - 1;
+            double changes = metrics.value("etcd_server_leader_changes_seen_total") - 1;
             double hours = (facts.now().getEpochSecond() - metrics.value("process_start_time_seconds")) / 3600;
             if (changes > USUAL_LEADER_CHANGES && changes > USUAL_LEADER_CHANGES_PER_HOUR * hours) {
                 report(

@@ -25,14 +25,11 @@ record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
         });
         for (var server : facts.servers()) {
             checkFiles(server);
-            var shown = facts.certificates().get(server.endpoint());
             for (var file : server.metrics().all("raftkv_certificate_expiry_timestamp_seconds")) {
                 var port = file.label("port");
                 var until = time(file.value());
                 double from = server.metrics().where("port", port).value("raftkv_certificate_start_timestamp_seconds");
-                // Older servers do not tell the start. Their certificate for clients is the best guess at the lifetime.
-                var validity = Double.isNaN(from) ? shown : new ClusterFacts.Validity(time(from), until);
-                checkExpiry(facts.name(server), port, until, validity == null ? SOON : soon(validity));
+                checkExpiry(facts.name(server), port, until, soon(new ClusterFacts.Validity(time(from), until)));
             }
         }
     }

@@ -105,7 +105,7 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
         }
     }
 
-    /** A user's label begins with the keyspace. Earlier servers put it there even without a user. */
+    /** A user's label begins with the keyspace. */
     private static String nameOf(Series client) {
         var keyspace = client.label("keyspace");
         var user = client.label("user");

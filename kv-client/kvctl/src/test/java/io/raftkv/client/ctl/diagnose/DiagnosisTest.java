@@ -315,7 +315,9 @@ class DiagnosisTest {
     @Test
     void aCertificateExpiresSoonInProportionToItsLifetime() {
         var until = NOW.plus(Duration.ofDays(1));
-        c.metrics = "raftkv_certificate_expiry_timestamp_seconds{port=\"client\"} " + until.getEpochSecond();
+        c.metrics = "raftkv_certificate_expiry_timestamp_seconds{port=\"client\"} " + until.getEpochSecond()
+                + "\nraftkv_certificate_start_timestamp_seconds{port=\"client\"} "
+                + NOW.minus(Duration.ofDays(1)).getEpochSecond();
         certificates.put(c.endpoint(), new ClusterFacts.Validity(NOW.minus(Duration.ofDays(1)), until));
         assertThat(findings()).isEmpty();
 
@@ -397,10 +399,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void theLeaderChangesOfOlderServersAreNotOverrated() {
-        a.metrics = "etcd_server_leader_changes_seen_total 12\nraft_leader_changes_total 12";
-        assertThat(findings()).isEmpty();
-
+    void frequentLeaderChangesAreReported() {
         a.metrics = "etcd_server_leader_changes_seen_total 12";
         assertOnly(Problem.LEADER_CHANGES, "11 times since a (a) started 60 min ago");
     }
@@ -558,8 +557,8 @@ class DiagnosisTest {
         }
 
         ServerFacts server() {
-            var status =
-                    new MemberStatus(header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors, "", 0, "");
+            var status = new MemberStatus(
+                    header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors, "", 0, "");
             String start = "process_start_time_seconds " + (NOW.getEpochSecond() - 3600L * hoursUp) + "\n";
             return new ServerFacts(
                     endpoint(),
