@@ -39,8 +39,7 @@ class Procedures:
     def upgrade(self) -> None:
         with self.client:
             for member in self.cluster.members:
-                if member > 1:  # The former release may not know the question.
-                    self.cluster.kvctl("member", "ok-to-stop", f"n{member}", "--restart", "--wait=5m", at=[1])
+                self.cluster.kvctl("member", "ok-to-stop", f"n{member}", "--restart", "--wait=5m", at=[1])
                 self.cluster.stop([member], signal.SIGTERM)
                 self.cluster.start([member])
 

@@ -76,7 +76,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         ReplicatedStore ofCaller = SessionService.inCurrentSession(Authentication.as(store));
         ResponseMemory memory = ResponseMemory.current();
         Function<ResponseLimit, CompletableFuture<A>> attempt = limit -> write.apply(ofCaller, request, limit);
-        Responses.send(SessionService.ifSupported(() -> memory.build(attempt)), observer);
+        Responses.send(memory.build(attempt), observer);
     }
 
     @Override

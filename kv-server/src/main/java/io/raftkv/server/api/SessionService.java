@@ -16,12 +16,8 @@ import io.raftkv.server.api.admission.Authentication;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
-import io.raftkv.server.members.ClusterVersion;
-import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.OpenSession;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +26,15 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
 
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("raftkv-session", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Context.Key<@Nullable WriteOfSession> CURRENT = Context.key("raftkv-session");
+    private static final Context.Key<@Nullable SessionTicket> CURRENT = Context.key("raftkv-session");
 
-    private final ClusterVersion level;
+    private final ReplicatedStore replicated;
     private final RandomGenerator random;
 
     /** Serves the sessions of this member's cluster, with ids from a thread-safe source. */
-    public SessionService(ClusterVersion level, RandomGenerator random) {
+    public SessionService(ReplicatedStore replicated, RandomGenerator random) {
         this.random = random;
-        this.level = level;
+        this.replicated = replicated;
     }
 
     @Override
@@ -48,33 +44,15 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
                 .setOpenSession(OpenSession.newBuilder().setId(random.nextLong()))
                 .build();
         Responses.send(
-                onceKnown(() -> level.proposeAs(caller, entry, OpenSession.class)),
+                replicated.as(caller).proposeAsCaller(entry, OpenSession.class),
                 opened -> OpenSessionResponse.newBuilder().setId(opened.getId()).build(),
                 observer);
     }
 
-    /** Makes a request only if all members support sessions. */
-    private <T> CompletableFuture<T> onceKnown(Supplier<CompletableFuture<T>> request) {
-        return level.ifReached(ClusterVersion.SESSIONS, KvError.SESSIONS_NOT_READY, request);
-    }
-
-    /**
-     * The session's write that the header of a call names.
-     *
-     * @param ticket the content of the header
-     */
-    private record WriteOfSession(SessionService sessions, SessionTicket ticket) {}
-
     /** The store whose writes belong to the session in the current call's header; {@code store} itself without that header. */
     static ReplicatedStore inCurrentSession(ReplicatedStore store) {
         var current = CURRENT.get();
-        return current == null ? store : store.in(current.ticket());
-    }
-
-    /** Executes the write of the current call, unless it names a session and some member does not support sessions. */
-    static <T> CompletableFuture<T> ifSupported(Supplier<CompletableFuture<T>> write) {
-        var current = CURRENT.get();
-        return current == null ? write.get() : current.sessions().onceKnown(write);
+        return current == null ? store : store.in(current);
     }
 
     /** Reads the header with which a write names its session. */
@@ -82,7 +60,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
         return new Recognition();
     }
 
-    private final class Recognition implements ServerInterceptor {
+    private static final class Recognition implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -92,8 +70,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
                 return next.startCall(call, headers);
             }
             try {
-                var context = Context.current()
-                        .withValue(CURRENT, new WriteOfSession(SessionService.this, SessionTicket.parse(header)));
+                var context = Context.current().withValue(CURRENT, SessionTicket.parse(header));
                 return Contexts.interceptCall(context, call, headers, next);
             } catch (IllegalArgumentException malformed) {
                 return Responses.refuse(

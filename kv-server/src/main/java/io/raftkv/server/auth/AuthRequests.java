@@ -7,7 +7,6 @@ import io.raftkv.client.proto.etcdserverpb.AuthStatusResponse;
 import io.raftkv.client.proto.etcdserverpb.AuthUserAddRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.permissions.Access;
@@ -23,8 +22,7 @@ import java.util.function.Function;
  * Processes client requests about users and roles, on any member. As with {@link ReplicatedStore}, all methods return
  * immediately, and futures fail with the same exceptions. Thread-safe.
  */
-public record AuthRequests(
-        ReplicatedStore replicated, MvccStore store, ClusterVersion level, PasswordWorker passwords) {
+public record AuthRequests(ReplicatedStore replicated, MvccStore store, PasswordWorker passwords) {
 
     /** The permission of the role that may do everything: all keys. */
     private static final Permission EVERYTHING = Permission.newBuilder()
@@ -34,10 +32,7 @@ public record AuthRequests(
 
     /** Makes a change, for which the caller needs the role root. */
     public CompletableFuture<AuthStatusResponse> change(InternalRequest.Builder request, Caller caller) {
-        return level.ifReached(
-                ClusterVersion.AUTH,
-                KvError.NOT_CAPABLE,
-                () -> replicated.as(caller).proposeAsCaller(request.build(), AuthStatusResponse.class));
+        return replicated.as(caller).proposeAsCaller(request.build(), AuthStatusResponse.class);
     }
 
     /** Adds a user. Only the hash of the password leaves this member. */

@@ -21,8 +21,6 @@ import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.catalog.Machine;
-import io.raftkv.server.members.ClusterVersion;
-import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.permissions.Access;
 import io.raftkv.server.permissions.AuthChanges;
@@ -74,7 +72,6 @@ public final class KeyspaceAdmin {
     public record Prepared(long id, Users users) {}
 
     private final FirstKeyspace first;
-    private final ClusterVersion level;
     private final Caller caller;
     private final ReplicaSurvey survey;
 
@@ -85,19 +82,18 @@ public final class KeyspaceAdmin {
 
     /** The same for a machine that can ask the others. */
     public KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey) {
-        this(first, survey, new ClusterVersion(first.node(), first.requests()), Caller.MEMBER);
+        this(first, survey, Caller.MEMBER);
     }
 
-    private KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey, ClusterVersion level, Caller caller) {
+    private KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey, Caller caller) {
         this.survey = survey;
         this.first = first;
-        this.level = level;
         this.caller = caller;
     }
 
     /** A view of this object that makes requests as a client. */
     public KeyspaceAdmin as(Caller client) {
-        return new KeyspaceAdmin(first, survey, level, client);
+        return new KeyspaceAdmin(first, survey, client);
     }
 
     /** Adds a keyspace. It serves a moment later. If the first one requires users, it begins with a copy of them. */
@@ -116,18 +112,11 @@ public final class KeyspaceAdmin {
     }
 
     private CompletableFuture<KeyspacePlan> add(SetKeyspaceRequest request, boolean asksForCopy) {
-        return level.hasReached(ClusterVersion.ALL_CHECKED).thenCompose(canCopy -> add(request, asksForCopy, canCopy));
-    }
-
-    private CompletableFuture<KeyspacePlan> add(SetKeyspaceRequest request, boolean asksForCopy, boolean canCopy) {
         int replicas = request.getReplicas() == 0 ? DEFAULT_REPLICAS : request.getReplicas();
         int rate = request.getRate();
         return decide(request.getDryRun(), layout -> {
             var auth = first.store().auth();
             boolean copiesAuth = asksForCopy || auth.isEnabled();
-            refuseIf(
-                    copiesAuth && !canCopy,
-                    "some members run a version that cannot copy users to a keyspace; upgrade them first");
             var change = copiesAuth
                     ? Changes.addWithAuth(request.getName(), replicas, request.getQuotaBytes(), rate)
                     : Changes.add(request.getName(), replicas, request.getQuotaBytes(), rate);
@@ -155,12 +144,9 @@ public final class KeyspaceAdmin {
 
     /** Changes the settings of a keyspace, or adds one with a rate. The controller then adds or removes replicas. */
     public CompletableFuture<KeyspacePlan> set(SetKeyspaceRequest request) {
-        return level.hasReached(ClusterVersion.KEYSPACE_SETTINGS).thenCompose(all -> {
-            refuseIf(!all, "some members run a version that cannot change or limit a keyspace; upgrade them first");
-            return request.getAdd()
-                    ? add(request, /* asksForCopy= */ false)
-                    : decide(request.getDryRun(), layout -> configure(layout, request));
-        });
+        return request.getAdd()
+                ? add(request, /* asksForCopy= */ false)
+                : decide(request.getDryRun(), layout -> configure(layout, request));
     }
 
     private String describeCopy(AuthState auth) {
@@ -286,17 +272,6 @@ public final class KeyspaceAdmin {
 
     /** Begins to move all replicas away from a machine, or lets it have replicas again. */
     public CompletableFuture<KeyspacePlan> drain(DrainMachineRequest request) {
-        return request.getShrink() ? ifAllCanRecover(() -> beginDrain(request)) : beginDrain(request);
-    }
-
-    private <T> CompletableFuture<T> ifAllCanRecover(Supplier<CompletableFuture<T>> request) {
-        return level.hasReached(ClusterVersion.RECOVERY).thenCompose(all -> {
-            refuseIf(!all, "some members run a version that cannot restore or shrink a keyspace; upgrade them first");
-            return request.get();
-        });
-    }
-
-    private CompletableFuture<KeyspacePlan> beginDrain(DrainMachineRequest request) {
         return decide(request.getDryRun(), layout -> {
             long machine = machine(layout, request.getMachine()).id();
             var change = request.getUndo()
@@ -336,9 +311,9 @@ public final class KeyspaceAdmin {
     public CompletableFuture<KeyspacePlan> restore(RestoreKeyspaceRequest request, @Nullable Prepared store) {
         boolean replaces = store != null && request.getReplace() != RestoreKeyspaceRequest.Replace.NOTHING;
         boolean recovers = request.getReplace() == RestoreKeyspaceRequest.Replace.WITHOUT_MAJORITY;
-        return ifAllCanRecover(() -> withLayout(layout -> layout)
+        return withLayout(layout -> layout)
                 .thenCompose(layout -> askMachines(replaces ? survey : ReplicaSurvey.NOBODY, layout, recovers))
-                .thenCompose(states -> decide(store == null, layout -> restore(layout, request, store, states))));
+                .thenCompose(states -> decide(store == null, layout -> restore(layout, request, store, states)));
     }
 
     private Decision restore(
@@ -504,15 +479,12 @@ public final class KeyspaceAdmin {
     }
 
     private CompletableFuture<KeyspacePlan> decide(boolean isDryRun, Function<Layout, Decision> decision) {
-        return level.ifReached(ClusterVersion.KEYSPACES, KvError.KEYSPACES_NOT_READY, () -> withLayout(decision))
-                .thenCompose(decided -> {
-                    var plan = KeyspacePlan.newBuilder()
-                            .addAllSteps(decided.steps())
-                            .build();
-                    return isDryRun
-                            ? CompletableFuture.completedFuture(plan)
-                            : record(decided).thenApply(recorded -> plan);
-                });
+        return withLayout(decision).thenCompose(decided -> {
+            var plan = KeyspacePlan.newBuilder().addAllSteps(decided.steps()).build();
+            return isDryRun
+                    ? CompletableFuture.completedFuture(plan)
+                    : record(decided).thenApply(recorded -> plan);
+        });
     }
 
     private CompletableFuture<Void> record(Decision decided) {
@@ -520,7 +492,10 @@ public final class KeyspaceAdmin {
                 InternalRequest.newBuilder().setChangeCatalog(decided.change()).build();
         // Without a user, the entry is refused if authentication has been enabled since the decision.
         var author = decided.addsOpenKeyspace() && caller.kind() == Caller.Kind.CLIENT ? Caller.ANONYMOUS : caller;
-        return level.proposeAs(author, request, CatalogAnswer.class).thenAccept(CatalogException::throwIfRefused);
+        return first.requests()
+                .as(author)
+                .proposeAsCaller(request, CatalogAnswer.class)
+                .thenAccept(CatalogException::throwIfRefused);
     }
 
     private <T> CompletableFuture<T> withLayout(Function<Layout, T> question) {

@@ -12,8 +12,6 @@ import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.catalog.Machine;
 import io.raftkv.server.catalog.Trouble;
-import io.raftkv.server.members.ClusterVersion;
-import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report.Event;
 import java.time.Duration;
@@ -44,7 +42,6 @@ final class LocalReplica {
     private @Nullable RaftNode<?> node;
     private volatile @Nullable Throwable failure;
     private boolean isCreated;
-    private volatile boolean allUnderstand;
     private String trouble = "";
     private long retryAt;
 
@@ -146,17 +143,6 @@ final class LocalReplica {
         boolean mayElect = keyspace.isMajority(initialMember -> !initialMember.isLost()
                 && catalog.machine(initialMember.machine()).health() != Machine.Health.GONE);
         if (mayElect || !attempts.mayBegin(now) || !wouldBeginAgainWithoutThis(catalog)) {
-            return;
-        }
-        if (!allUnderstand) {
-            var level = new ClusterVersion(first.node(), first.requests());
-            attempts.begin(
-                    level.ifReached(
-                                    ClusterVersion.RECOVERY,
-                                    KvError.KEYSPACES_NOT_READY,
-                                    () -> CompletableFuture.completedFuture(true))
-                            .thenAccept(all -> allUnderstand = all),
-                    now);
             return;
         }
         stop();

@@ -9,7 +9,6 @@ import io.raftkv.client.proto.etcdserverpb.LeaseStatus;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;
@@ -21,7 +20,6 @@ import io.raftkv.server.proto.RenewLeasesAnswer;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +37,6 @@ public final class LeaseRequests {
 
     private final ReplicatedStore replicated;
     private final MvccStore store;
-    private final ClusterVersion level;
     private final Lessor lessor;
     private final Renewals renewals;
     private final RandomGenerator random;
@@ -57,22 +54,22 @@ public final class LeaseRequests {
     public LeaseRequests(
             ReplicatedStore replicated,
             MvccStore store,
-            ClusterVersion level,
             Lessor lessor,
             EarlyRenewals early,
             RandomGenerator random,
             Duration electionTimeout) {
         this.replicated = replicated;
         this.store = store;
-        this.level = level;
         this.lessor = lessor;
         this.random = random;
         this.minTtl = Math.ceilDiv(electionTimeout.toMillis() * 3, 2_000);
         this.renewals = new Renewals(early.timer(), (caller, ids, onCommitted) -> {
             var request =
                     ids.toBuilder().setNonce(random.nextLong(1, Long.MAX_VALUE)).build();
-            var proposal = level.proposeAs(
-                    caller, InternalRequest.newBuilder().setRenewLeases(request).build(), RenewLeasesAnswer.class);
+            var proposal = replicated
+                    .as(caller)
+                    .proposeAsCaller(
+                            InternalRequest.newBuilder().setRenewLeases(request).build(), RenewLeasesAnswer.class);
             early.lookFor(caller, request, proposal, onCommitted);
             return proposal;
         });
@@ -89,39 +86,35 @@ public final class LeaseRequests {
         var granted = LeaseGrantRequest.newBuilder()
                 .setID(request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID())
                 .setTTL(Math.max(minTtl, request.getTTL()));
-        return onceKnown(() -> replicated
+        return replicated
                 .as(caller)
                 .proposeAsCaller(
-                        InternalRequest.newBuilder().setGrantLease(granted).build(), LeaseGrantResponse.class));
+                        InternalRequest.newBuilder().setGrantLease(granted).build(), LeaseGrantResponse.class);
     }
 
     /** Ends a lease and deletes its keys, which the caller needs the right to write. */
     public CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Caller caller) {
-        return onceKnown(() -> replicated
+        return replicated
                 .as(caller)
                 .proposeAsCaller(
-                        InternalRequest.newBuilder().setRevokeLease(request).build(), LeaseRevokeResponse.class));
+                        InternalRequest.newBuilder().setRevokeLease(request).build(), LeaseRevokeResponse.class);
     }
 
     /**
      * Renews a lease for its full TTL. Completes with the TTL in seconds, or with 0 if the lease does not exist. The
      * caller needs the right to write the lease's keys. That is checked when the renewal is applied, and also
-     * beforehand, because members of earlier releases apply it unchecked.
+     * beforehand, so that a caller without it adds nothing to the log.
      */
     public CompletableFuture<Long> keepAlive(long id, Caller caller) {
         if (!store.auth().isEnabled()) {
-            return renew(id, caller);
+            return renewals.renew(id, caller);
         }
         return replicated
                 .readNow(() -> {
                     store.leases().requireWrite(id, caller);
                     return id;
                 })
-                .thenCompose(permitted -> renew(id, caller));
-    }
-
-    private CompletableFuture<Long> renew(long id, Caller caller) {
-        return level.readAnnouncements().thenCompose(known -> onceKnown(() -> renewals.renew(id, caller)));
+                .thenCompose(permitted -> renewals.renew(id, caller));
     }
 
     /** From now on, asks the leader for the remaining time of a lease. */
@@ -185,10 +178,5 @@ public final class LeaseRequests {
             }
             return response.build();
         });
-    }
-
-    /** Makes a request only if all members support leases. */
-    private <T> CompletableFuture<T> onceKnown(Supplier<CompletableFuture<T>> request) {
-        return level.ifReached(ClusterVersion.LEASES, KvError.NOT_CAPABLE, request);
     }
 }

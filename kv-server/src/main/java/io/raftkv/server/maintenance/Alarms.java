@@ -6,8 +6,6 @@ import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.ClusterVersion;
-import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.permissions.Access;
 import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.proto.InternalRequest;
@@ -19,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * Lists, raises and clears the alarms of the cluster, on any member. All methods return immediately. Futures fail
  * as those of {@link ReplicatedStore} do.
  */
-public record Alarms(ReplicatedStore replicated, MvccStore store, ClusterVersion level) {
+public record Alarms(ReplicatedStore replicated, MvccStore store) {
 
     /** Registers a gauge for each kind of alarm. */
     public void register(MeterRegistry registry) {
@@ -66,10 +64,8 @@ public record Alarms(ReplicatedStore replicated, MvccStore store, ClusterVersion
                 Caller.MEMBER);
     }
 
-    /** Alarms can be raised only when all members support them. */
     private CompletableFuture<AlarmResponse> change(AlarmRequest request, Caller caller) {
         var entry = InternalRequest.newBuilder().setAlarm(request).build();
-        return level.ifReached(
-                ClusterVersion.ALARMS, KvError.NOT_CAPABLE, () -> level.proposeAs(caller, entry, AlarmResponse.class));
+        return replicated.as(caller).proposeAsCaller(entry, AlarmResponse.class);
     }
 }

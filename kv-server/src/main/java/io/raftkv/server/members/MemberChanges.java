@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
  * <p>Safe for use by any thread; nothing blocks. The futures fail with a {@link MemberException}, or with a {@link
  * io.raftkv.raft.node.RaftException} if the cluster could not make the change.
  *
- * @param level must be that of {@code store}'s member
  * @param ids creates the ids of new members
  * @param maxLearners the maximum number of learners, not counting members that will vote as soon as they have
  *     caught up
@@ -40,7 +39,6 @@ public record MemberChanges(
         RaftNode<?> node,
         MemberDirectory directory,
         ReplicatedStore store,
-        ClusterVersion level,
         MemberIds ids,
         int maxLearners,
         MembershipChange.Safety safety) {
@@ -61,7 +59,7 @@ public record MemberChanges(
 
     /** The same changes at the request of a client. */
     public MemberChanges as(Caller client) {
-        return new MemberChanges(node, directory, store.as(client), level, ids, maxLearners, safety);
+        return new MemberChanges(node, directory, store.as(client), ids, maxLearners, safety);
     }
 
     /**
@@ -203,7 +201,7 @@ public record MemberChanges(
     private CompletableFuture<RetireMember> retire(long id) {
         var request = InternalRequest.newBuilder()
                 .setRetireMember(RetireMember.newBuilder().setId(id));
-        return level.proposeAs(store.caller(), request.build(), RetireMember.class);
+        return store.proposeAsCaller(request.build(), RetireMember.class);
     }
 
     private MembershipChange change(Step step) {

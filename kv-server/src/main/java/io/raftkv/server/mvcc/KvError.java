@@ -46,12 +46,6 @@ public enum KvError {
     SESSION_UNKNOWN(
             "NOT_FOUND",
             "raft-kv: unknown session; it may have ended because many other sessions were in use; open a new one"),
-    SESSIONS_NOT_READY(
-            "FAILED_PRECONDITION",
-            "raft-kv: some members run a version that does not support sessions; upgrade them first"),
-    KEYSPACES_NOT_READY(
-            "FAILED_PRECONDITION",
-            "raft-kv: some members run a version that does not support keyspaces; upgrade them first"),
     WRITE_ABANDONED("OUT_OF_RANGE", "raft-kv: the client of this session no longer waits for this write"),
     SESSION_TOO_BUSY(
             "RESOURCE_EXHAUSTED", "raft-kv: too many unanswered writes in this session; wait for some of the answers"),
@@ -84,7 +78,6 @@ public enum KvError {
     TOO_MANY_WATCHES("RESOURCE_EXHAUSTED", "etcdserver: too many watches on this member; use another one"),
     TOO_MANY_WATCHES_OF_CLIENT(
             "RESOURCE_EXHAUSTED", "etcdserver: too many watches on this connection; cancel some, or open another one"),
-    NOT_CAPABLE("FAILED_PRECONDITION", "etcdserver: not capable"),
     NO_SPACE("RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded"),
     NO_SPACE_FOR_DELETION(
             "RESOURCE_EXHAUSTED",

@@ -74,7 +74,6 @@ public final class Replica {
     private final SpaceQuota quota;
     private final ReplicatedStore requests;
     private final StoreHashes hashes;
-    private final ClusterVersion version;
     private final Alarms alarms;
     private final MemberDirectory members;
     private final MemberChanges memberChanges;
@@ -111,29 +110,26 @@ public final class Replica {
                 new Proposals(node, limits.maxRequestBytes(), quota, windowBytes),
                 reads);
         this.hashes = new StoreHashes(node, requests);
-        this.version = new ClusterVersion(node, requests);
-        this.alarms = new Alarms(requests, store, version);
+        this.alarms = new Alarms(requests, store);
         alarms.register(resources.registry());
         this.members = new MemberDirectory(node, requests, settings.self().initialMemberNames(), resources.timer());
         this.memberChanges = new MemberChanges(
                 node,
                 members,
                 requests,
-                version,
                 new MemberIds(settings.clusterId(), resources.random()),
                 limits.maxLearners(),
                 limits.memberSafety());
         this.quotaWatch = watchSize();
         compactAutomatically();
         repeatUntilDone("announcement", this::announce);
-        this.services = new ReplicaServices(this, settings, resources, version, firstEntry());
+        this.services = new ReplicaServices(this, settings, resources, firstEntry());
     }
 
     /** A machine may have hundreds of hosted replicas, so these check nothing while they are idle. */
     private AfterWrites watchSize() {
         var watch = new QuotaWatch(store, quota, alarms, settings.node().raft().self(), settings.keyspace());
-        var upgrade = new FormatUpgrade(
-                store, settings.keyspace(), resources.hosting().firstReplica(this).version);
+        var upgrade = new FormatUpgrade(store, settings.keyspace());
         LoopBody checks = now -> {
             upgrade.check();
             return watch.run(now);

@@ -33,7 +33,6 @@ import io.raftkv.server.lease.Lessor;
 import io.raftkv.server.lock.WaitQueue;
 import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.maintenance.KeyspaceMeters;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
@@ -50,7 +49,6 @@ public final class ReplicaServices {
     private final ReplicaSettings settings;
     private final ReplicaResources resources;
     private final Hosting hosting;
-    private final ClusterVersion version;
     private final ResponseHeaders headers;
     private final OpenCalls calls;
     private final @Nullable RateLimit rateLimit;
@@ -65,17 +63,11 @@ public final class ReplicaServices {
     private volatile @Nullable LeaseRequests leases;
 
     /** Prepares the checks. No client is served before {@code firstEntry} is applied. */
-    ReplicaServices(
-            Replica replica,
-            ReplicaSettings settings,
-            ReplicaResources resources,
-            ClusterVersion version,
-            FirstEntry firstEntry) {
+    ReplicaServices(Replica replica, ReplicaSettings settings, ReplicaResources resources, FirstEntry firstEntry) {
         this.replica = replica;
         this.settings = settings;
         this.resources = resources;
         this.hosting = resources.hosting();
-        this.version = version;
         var node = replica.node();
         this.headers =
                 new ResponseHeaders(settings.clusterId(), settings.node().raft().self(), node::term);
@@ -95,7 +87,7 @@ public final class ReplicaServices {
                 new Logins(replica.requests(), replica.store(), passwords, resources.tokens(), resources.random());
         this.authentication = new Authentication(
                 replica.requests(), replica.store(), logins, settings.auth().commonNames(), firstEntry);
-        this.sessions = new SessionService(version, resources.random());
+        this.sessions = new SessionService(replica.requests(), resources.random());
         this.maintenance = new MaintenanceService(
                 node,
                 replica.store(),
@@ -181,7 +173,7 @@ public final class ReplicaServices {
                 new LockService(waiters, requests, headers),
                 new ElectionService(waiters, headers),
                 new AuthService(
-                        new AuthRequests(requests, replica.store(), version, passwords),
+                        new AuthRequests(requests, replica.store(), passwords),
                         logins,
                         keyspaces,
                         replica.store()::header));
@@ -229,7 +221,6 @@ public final class ReplicaServices {
         return new LeaseRequests(
                 replica.requests(),
                 replica.store(),
-                version,
                 lessor,
                 new EarlyRenewals(replica.node(), replica.requests(), replica.store(), resources.timer()),
                 resources.random(),

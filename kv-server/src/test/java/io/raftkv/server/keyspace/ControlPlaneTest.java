@@ -13,11 +13,6 @@ import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Machine;
-import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.ClusterVersion;
-import io.raftkv.server.members.MemberRecords;
-import io.raftkv.server.mvcc.RequestChecker;
-import io.raftkv.server.proto.MemberAttributes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -104,30 +99,6 @@ class ControlPlaneTest {
 
         assertThat(machines.catalog().machine(dead).isUp()).isFalse();
         assertThat(names).noneMatch(name -> machines.leaderOf(name) == dead);
-    }
-
-    @Test
-    void keyspaceIsRefusedUntilAllMembersSupportIt() {
-        var machines = new Machines(1, 3);
-        var store = new ReplicatedStore(
-                machines.cluster.node(1), machines.site(1).store, new RequestChecker(128), 4_096, Runnable::run);
-        machines.await(new MemberRecords(store)
-                .remember(MemberAttributes.newBuilder()
-                        .setId(2)
-                        .setLevel(ClusterVersion.AUTH)
-                        .build()));
-
-        assertThatThrownBy(() -> machines.add("a", 3)).hasMessageContaining("does not support keyspaces");
-        assertThat(machines.catalog().isUsed()).isFalse();
-
-        machines.await(new MemberRecords(store)
-                .remember(MemberAttributes.newBuilder()
-                        .setId(2)
-                        .setLevel(ClusterVersion.KEYSPACES)
-                        .build()));
-        machines.add("a", 3);
-        assertThatThrownBy(() -> machines.admin(admin -> admin.set(resize("a", 1))))
-                .hasMessageContaining("upgrade them first");
     }
 
     @Test

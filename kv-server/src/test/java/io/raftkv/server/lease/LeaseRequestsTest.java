@@ -9,7 +9,6 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.permissions.Caller;
 import java.time.Duration;
@@ -42,7 +41,6 @@ class LeaseRequestsTest {
         leases = new LeaseRequests(
                 member.replicated(),
                 member.store(),
-                new ClusterVersion(member.node(), member.replicated()),
                 lessor,
                 member.earlyRenewals(),
                 member.simulation().random("leases"),
@@ -61,8 +59,7 @@ class LeaseRequestsTest {
 
     @Test
     void ifTheLeaderDoesNotAnswerTheTimeIsTheFollowers() {
-        leases.askLeaderWith(
-                (asked, lease) -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
+        leases.askLeaderWith((asked, lease) -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
         member.letPass(Duration.ofSeconds(30));
 
         assertThat(secondsLeft(LEASE)).isBetween(TTL - 32, TTL - 29);

@@ -12,7 +12,6 @@ import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.lease.Lessor;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.permissions.Caller;
@@ -57,7 +56,6 @@ public final class SimulatedLocks {
         leases = new LeaseRequests(
                 replicated,
                 member.store(),
-                new ClusterVersion(member.node(), replicated),
                 lessor,
                 member.earlyRenewals(),
                 member.simulation().random("leases"),

@@ -10,7 +10,6 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.mvcc.TestStore;
@@ -25,8 +24,7 @@ class CorruptionCheckTest {
     private static final Duration EVERY = Duration.ofHours(12);
 
     private final SimulatedMember member = new SimulatedMember();
-    private final Alarms alarms =
-            new Alarms(member.replicated(), member.store(), new ClusterVersion(member.node(), member.replicated()));
+    private final Alarms alarms = new Alarms(member.replicated(), member.store());
 
     @Test
     void differenceRaisesTheAlarmWhichStopsWritesButNotReads() {

@@ -15,7 +15,6 @@ import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.permissions.Caller;
@@ -31,8 +30,7 @@ class QuotaWatchTest {
     private static final int VALUE_BYTES = 1_000;
 
     private final SimulatedMember member = new SimulatedMember(QUOTA);
-    private final Alarms alarms =
-            new Alarms(member.replicated(), member.store(), new ClusterVersion(member.node(), member.replicated()));
+    private final Alarms alarms = new Alarms(member.replicated(), member.store());
     private final QuotaWatch watch = new QuotaWatch(member.store(), member.quota(), alarms, 1, "default");
 
     @BeforeEach

@@ -55,7 +55,6 @@ class MemberIdAllocatorTest {
                 member.node(),
                 directory,
                 member.replicated(),
-                new ClusterVersion(member.node(), member.replicated()),
                 new MemberIds(1, new Random(1)),
                 1,
                 MembershipChange.Safety.KEEP_LIVING_QUORUM);

@@ -1,7 +1,6 @@
 package io.raftkv.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -13,16 +12,15 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Put;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.server.process.history.History;
 import io.raftkv.server.process.history.Operation;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -37,7 +35,7 @@ class RollingUpgradeIT {
 
     static final String FROM = "raftkv.upgrade.from";
 
-    /** It has no leases, and the first format of the store. */
+    /** It has no leases, and the first format of the store. All of its members are stopped before an upgrade. */
     private static final String FIRST_RELEASE = "34057d1";
 
     private static final int CLIENTS = 8;
@@ -56,15 +54,13 @@ class RollingUpgradeIT {
     private final History history = new History();
 
     @Test
+    @DisabledIfSystemProperty(named = FROM, matches = FIRST_RELEASE)
     void releasesWorkTogetherAndNothingAcknowledgedIsLost() {
         try (var cluster = TestCluster.start(processes, former, SHORT_LOG)) {
             try (var clients = RecordingClients.start(CLIENTS, cluster.endpoints(), KEYS, history)) {
                 awaitWrites(clients);
                 var first = follower(cluster);
                 upgrade(cluster, first, clients);
-                if (FIRST_RELEASE.equals(System.getProperty(FROM))) {
-                    requestsAboutLeasesWait(first);
-                }
                 lead(cluster, first);
                 awaitWrites(clients);
                 missWritesAndComeBack(cluster, follower(cluster), clients);
@@ -87,7 +83,7 @@ class RollingUpgradeIT {
 
     @Test
     @EnabledIfSystemProperty(named = FROM, matches = FIRST_RELEASE)
-    void aLargeStoreMigratesOnlyAfterTheLastUpgradeAndSurvivesAKillMeanwhile() {
+    void aLargeStoreOfTheFirstReleaseMigratesAndSurvivesAKillMeanwhile() {
         try (var cluster = TestCluster.start(processes, former, SHORT_LOG);
                 var loader =
                         new KvClient(KvClientConfig.of(cluster.endpoints()).requestTimeout(ServerProcess.TIMEOUT))) {
@@ -96,17 +92,12 @@ class RollingUpgradeIT {
                 loader.put(Put.of(ByteString.copyFromUtf8("large-" + i), largeValue(i)));
             }
             var members = cluster.members();
+            cluster.killAll();
+            members.forEach(cluster::start);
             try (var clients = RecordingClients.start(CLIENTS, cluster.endpoints(), KEYS, history)) {
-                upgrade(cluster, members.get(0), clients);
-                upgrade(cluster, members.get(1), clients);
-                lead(cluster, members.get(0));
-                missWritesAndComeBack(cluster, members.get(2), clients);
-                assertThat(members).noneMatch(member -> cluster.hasLogged(member, "separate values"));
-
-                assertThat(cluster.stop(members.get(2))).isZero();
-                cluster.start(members.get(2));
                 await().atMost(ServerProcess.TIMEOUT)
-                        .until(() -> cluster.hasLogged(members.get(0), "migrating to separate values"));
+                        .until(() -> members.stream()
+                                .anyMatch(member -> cluster.hasLogged(member, "migrating to separate values")));
                 cluster.killAll();
                 members.forEach(cluster::start);
                 awaitWrites(clients);
@@ -116,6 +107,7 @@ class RollingUpgradeIT {
                 upgrade(cluster, follower(cluster), clients); // gets a snapshot in the new format
                 clients.stop();
             }
+            grantLease(members.getFirst());
             cluster.awaitConverged();
             for (int i = 0; i < 400; i++) {
                 assertThat(loader.get("large-" + i).first().value().equals(largeValue(i)))
@@ -138,21 +130,6 @@ class RollingUpgradeIT {
         awaitWrites(clients);
     }
 
-    /** The earlier release knows no leases, and its servers would stop at an entry about one. */
-    private static void requestsAboutLeasesWait(TestMember upgraded) {
-        withLeases(upgraded, leases -> {
-            assertNotCapable(() ->
-                    leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()));
-            assertNotCapable(() ->
-                    leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()));
-        });
-    }
-
-    private static void assertNotCapable(ThrowingCallable request) {
-        assertThatThrownBy(request).hasMessage("FAILED_PRECONDITION: etcdserver: not capable");
-    }
-
-    /** The last member may not have announced yet that it knows leases. */
     private static void grantLease(TestMember member) {
         withLeases(
                 member,

@@ -10,14 +10,11 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserAddRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.catalog.Changes;
-import io.raftkv.server.members.ClusterVersion;
-import io.raftkv.server.members.MemberRecords;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.permissions.AuthChanges;
 import io.raftkv.server.permissions.AuthState;
 import io.raftkv.server.permissions.Caller;
 import io.raftkv.server.proto.InternalRequest;
-import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.proto.OpenSession;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RetireMember;
@@ -31,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LoggedCallerTest {
 
     private final SimulatedMember member = new SimulatedMember();
-    private final ClusterVersion level = new ClusterVersion(member.node(), member.replicated());
 
     static Stream<InternalRequest> requests() {
         var alarm = AlarmRequest.newBuilder()
@@ -68,11 +64,11 @@ class LoggedCallerTest {
     void entryWithACallerIsCheckedWhenItIsApplied(InternalRequest request) {
         long before = member.store().state().appliedIndex();
 
-        assertThat(member.refusal(level.proposeAs(Caller.ANONYMOUS, request, Message.class)))
+        assertThat(member.refusal(member.replicated().as(Caller.ANONYMOUS).proposeAsCaller(request, Message.class)))
                 .isEqualTo(KvError.USER_NAME_EMPTY);
 
         assertThat(member.store().state().appliedIndex()).isEqualTo(before + 1);
-        assertThat(member.await(level.proposeAs(Caller.of("root", 3), request, Message.class)))
+        assertThat(member.await(member.replicated().as(Caller.of("root", 3)).proposeAsCaller(request, Message.class)))
                 .isNotNull();
     }
 
@@ -80,21 +76,6 @@ class LoggedCallerTest {
     @MethodSource("requests")
     void entryOfAnEarlierReleaseIsAppliedAsItWasThen(InternalRequest request) {
         assertThat(member.await(member.replicated().propose(request, Message.class)))
-                .isNotNull();
-    }
-
-    @ParameterizedTest
-    @MethodSource("requests")
-    void duringAnUpgradeNoEntryIsLoggedThatOnlySomeMembersWouldRefuse(InternalRequest request) {
-        var earlier = MemberAttributes.newBuilder().setId(1).setLevel(ClusterVersion.KEYSPACE_SETTINGS);
-        member.await(new MemberRecords(member.replicated()).remember(earlier.build()));
-        long before = member.store().state().appliedIndex();
-
-        assertThat(member.refusal(level.proposeAs(Caller.ANONYMOUS, request, Message.class)))
-                .isEqualTo(KvError.USER_NAME_EMPTY);
-
-        assertThat(member.store().state().appliedIndex()).isEqualTo(before);
-        assertThat(member.await(level.proposeAs(Caller.of("root", 3), request, Message.class)))
                 .isNotNull();
     }
 

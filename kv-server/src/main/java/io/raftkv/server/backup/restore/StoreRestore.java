@@ -109,7 +109,7 @@ public record StoreRestore(AuthPolicy authPolicy, Raise raise, long bump) {
     /**
      * Restores a database, durably, together with a catalog of keyspaces.
      *
-     * @param separatesValues spares a large store the migration; not for a running cluster, which may have earlier releases
+     * @param separatesValues spares a large store the migration
      */
     public Result fill(OrderedStore empty, BoltReader database, Catalog catalog, boolean separatesValues)
             throws IOException {

@@ -83,7 +83,7 @@ class ErrorVerdictsTest {
                         switch (error) {
                             case DONE_BUT_ANSWER_TOO_LARGE, COMPACTED_BUT_NO_SPACE -> Verdict.UNKNOWN;
                             case SESSION_EXPIRED -> Verdict.UNKNOWN; // a lock that was requested and lost
-                            case TOO_MANY_REQUESTS, NOT_CAPABLE, CORRUPT_MEMBER -> Verdict.NOT_DONE;
+                            case TOO_MANY_REQUESTS, CORRUPT_MEMBER -> Verdict.NOT_DONE;
                             default -> Verdict.REFUSED;
                         });
     }
