@@ -13,6 +13,7 @@ import io.raftkv.raft.core.ForwardedReadResponse;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.ProposalsRefused;
@@ -137,7 +138,12 @@ public final class TracedMessages {
             case PreVoteResponse response -> (response.voteGranted() ? "pre-vote granted" : "pre-vote rejected") + term;
             case ForwardedProposals forwarded ->
                 count(forwarded.proposals().size(), "proposal", "proposals") + " forwarded" + term;
-            case ProposalsRefused notice when notice.numbers().isEmpty() -> "no disk space for writes" + term;
+            case Notice notice ->
+                switch (notice.kind()) {
+                    case DISK_FULL -> "no disk space for writes" + term;
+                    case APPLYING_SLOWLY -> "applying slowly" + term;
+                    case STATE_DIFFERS -> "state differs" + term;
+                };
             case ProposalsRefused refused -> "proposals refused" + term + ": " + refused.refusal();
             case ForwardedRead read -> "ReadIndex wanted" + term;
             case ForwardedReadResponse.Granted granted -> "ReadIndex " + granted.readIndex() + " granted" + term;

@@ -4,7 +4,7 @@ package io.raftkv.raft.core;
  * The messages between servers. RequestVote and AppendEntries are the RPCs of P Figure 2, each with a request and a
  * response, and PreVote is the RPC of D 9.6. InstallSnapshot is the RPC of P Figure 13; its response is that of
  * AppendEntries. TimeoutNow is the RPC of D 3.10 and has no response. The other messages carry client requests from a
- * follower to its leader (D 6.2), and the results back.
+ * follower to its leader (D 6.2), and the results back. A {@link Notice} is for the node around the core.
  *
  * <p>Messages may be lost, duplicated, delayed and reordered. No rule relies on more than the content of the message
  * itself.
@@ -22,7 +22,8 @@ public sealed interface Message
                 ForwardedReadResponse,
                 ForwardedChange,
                 InstallSnapshot,
-                TimeoutNow {
+                TimeoutNow,
+                Notice {
 
     /** Id of the server that sent it. */
     long from();
@@ -66,6 +67,7 @@ public sealed interface Message
             case ForwardedRead ignored -> false;
             case ForwardedReadResponse ignored -> false;
             case ForwardedChange ignored -> false;
+            case Notice ignored -> false;
         };
     }
 

@@ -4,6 +4,7 @@ import static io.raftkv.raft.transport.FieldChecks.impossible;
 
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.MembershipChange.Safety;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.core.RequestVote.Reason;
 import io.raftkv.raft.transport.proto.RaftProto;
@@ -77,6 +78,18 @@ final class Enumerations {
 
     static Reason decode(RaftProto.CampaignReason reason) throws MalformedMessageException {
         return decode(reason, Reason.values(), Enumerations::encode, "campaign reason");
+    }
+
+    static RaftProto.NoticeKind encode(Notice.Kind kind) {
+        return switch (kind) {
+            case DISK_FULL -> RaftProto.NoticeKind.NOTICE_KIND_DISK_FULL;
+            case APPLYING_SLOWLY -> RaftProto.NoticeKind.NOTICE_KIND_APPLYING_SLOWLY;
+            case STATE_DIFFERS -> RaftProto.NoticeKind.NOTICE_KIND_STATE_DIFFERS;
+        };
+    }
+
+    static Notice.Kind decode(RaftProto.NoticeKind kind) throws MalformedMessageException {
+        return decode(kind, Notice.Kind.values(), Enumerations::encode, "notice");
     }
 
     static RaftProto.MembershipSafety encode(Safety safety) {

@@ -19,6 +19,7 @@ import io.raftkv.raft.core.ForwardedReadResponse;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.Proposal;
@@ -111,6 +112,13 @@ final class MessageDecoder {
                         envelope.getForwardedChange().getNumber(),
                         MembershipCodec.decode(envelope.getForwardedChange()));
             case TIMEOUT_NOW -> new TimeoutNow(from, to, started(term));
+            case NOTICE ->
+                new Notice(
+                        from,
+                        to,
+                        term,
+                        Enumerations.decode(envelope.getNotice().getKind()),
+                        List.copyOf(envelope.getNotice().getRefusedList()));
             case SNAPSHOT_OFFER, SNAPSHOT_CHUNK, SNAPSHOT_PROGRESS, SNAPSHOT_DECLINED ->
                 throw impossible(envelope.getMessageCase() + " on the consensus lane");
             case HOST_HEARTBEAT -> throw impossible("the heartbeat of a host, but this server hosts no other groups");

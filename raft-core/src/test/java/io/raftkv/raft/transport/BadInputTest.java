@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Configuration;
@@ -15,11 +19,13 @@ import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.TestServers.Server;
 import io.raftkv.raft.transport.proto.RaftProto;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -117,6 +123,36 @@ class BadInputTest {
     void aMessageOfAnUnknownKindIsRefused(Lane lane) {
         assertRefused(
                 lane, "unreadable", "newer version", good(lane).toBuilder().clearMessage());
+    }
+
+    /** That build has the same receiver, and the same schema without notices. Its stream stays open, and the next message arrives. */
+    @ParameterizedTest
+    @EnumSource
+    void aMemberOfBuild1814DropsANotice(Notice.Kind kind)
+            throws IOException, Descriptors.DescriptorValidationException {
+        var sent = new MessageEncoder(HERE).encode(new Notice(2, 1, 1, kind, List.of(7L)));
+        var schema = envelopeWithoutNotice();
+
+        var read = DynamicMessage.parseFrom(schema, sent.toByteString());
+        assertThat(read.hasOneof(schema.getOneofs().getFirst())).isFalse();
+
+        // This build knows the field, so it gets the same bytes under a number that it does not know.
+        var notice = read.getUnknownFields().getField(RaftProto.Envelope.NOTICE_FIELD_NUMBER);
+        var unknown = UnknownFieldSet.newBuilder().addField(1_000, notice).build();
+        assertRefused(
+                Lane.CONSENSUS,
+                "unreadable",
+                "newer version",
+                sent.toBuilder().clearNotice().setUnknownFields(unknown));
+    }
+
+    private static Descriptors.Descriptor envelopeWithoutNotice() throws Descriptors.DescriptorValidationException {
+        var today = RaftProto.Envelope.getDescriptor();
+        FileDescriptorProto.Builder file = today.getFile().toProto().toBuilder();
+        file.getMessageTypeBuilder(today.getIndex())
+                .removeField(today.findFieldByName("notice").getIndex());
+        var imports = today.getFile().getDependencies().toArray(Descriptors.FileDescriptor[]::new);
+        return Descriptors.FileDescriptor.buildFrom(file.build(), imports).findMessageTypeByName("Envelope");
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.Proposal;
@@ -66,6 +67,10 @@ final class MessageArbitraries {
                         .flatMap(numbers -> Arbitraries.of(Refusal.class)
                                 .flatMap(refusal -> addressed(
                                         (from, to, a, b) -> new ProposalsRefused(from, to, term, numbers, refusal)))),
+                ids().list()
+                        .flatMap(numbers -> Arbitraries.of(Notice.Kind.class)
+                                .flatMap(kind ->
+                                        addressed((from, to, a, b) -> new Notice(from, to, term, kind, numbers)))),
                 changes()
                         .flatMap(change ->
                                 addressed((from, to, a, b) -> new ForwardedChange(from, to, term, a, change))),

@@ -3,6 +3,7 @@ package io.raftkv.raft.node.interceptor;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.Raft;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A server without a vote acknowledges only what it has applied while it is behind, so it does not count as caught up (D 4.2.1).
- *   <li>A voter that is behind sends a {@link Notice.ApplyingSlowly} with each heartbeat, and a transfer to any voter prefers
+ *   <li>A voter that is behind sends a {@link Notice} with each heartbeat, and a transfer to any voter prefers
  *       another one.
  *   <li>A server that wins an election while it replays passes the leadership on.
  * </ul>
@@ -65,14 +66,14 @@ public final class ApplyLag {
 
     /** Whether the core gets this message of a peer. Exchanges the notices. */
     boolean admits(Message message, long now) {
-        if (Notice.in(message) instanceof Notice.ApplyingSlowly) {
+        if (message instanceof Notice notice && notice.kind() == Notice.Kind.APPLYING_SLOWLY) {
             noticedAt.values().removeIf(time -> now - time > timeoutNanos);
             noticedAt.put(message.from(), now);
             return false;
         }
         if (message instanceof AppendEntries && isBehindFor(2 * heartbeatNanos, now) && now >= nextNotice) {
             nextNotice = now + heartbeatNanos;
-            network.accept(new Notice.ApplyingSlowly().inResponseTo(message));
+            network.accept(Notice.inResponseTo(message, Notice.Kind.APPLYING_SLOWLY));
         }
         return true;
     }

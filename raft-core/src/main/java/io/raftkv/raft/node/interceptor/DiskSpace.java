@@ -6,7 +6,10 @@ import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
+import io.raftkv.raft.core.ProposalsRefused;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -115,8 +118,9 @@ public final class DiskSpace {
      */
     @Nullable
     Message admit(Message message) {
-        if (peers.takeNotice(message)) {
-            return null;
+        if (message instanceof Notice notice && notice.kind() == Notice.Kind.DISK_FULL) {
+            peers.remember(notice);
+            return refusalIn(notice);
         }
         if (message instanceof ForwardedProposals proposals) {
             return admitForwarded(proposals);
@@ -128,9 +132,17 @@ public final class DiskSpace {
         boolean tellsLeader = message instanceof AppendEntries && !hasSpace();
         boolean tellsFollower = message instanceof AppendEntriesResponse && leadsTermOf(message);
         if (tellsLeader || tellsFollower) {
-            peers.sendNotice(message);
+            peers.sendNotice(message, List.of());
         }
         return message instanceof AppendEntries request && !takes(request) ? null : message;
+    }
+
+    /** The core knows no disks, so to it the leader lacks capacity. {@link #refusal} tells the client the reason. */
+    private static @Nullable Message refusalIn(Notice notice) {
+        return notice.refused().isEmpty()
+                ? null
+                : new ProposalsRefused(
+                        notice.from(), notice.to(), notice.term(), notice.refused(), Refusal.TOO_MANY_UNCOMMITTED);
     }
 
     private @Nullable Message admitForwarded(ForwardedProposals message) {
@@ -138,8 +150,7 @@ public final class DiskSpace {
         // Refuse only in the term that this server leads: it may have accepted a copy of an older message before a
         // restart.
         if (!split.refused().isEmpty() && leadsTermOf(message)) {
-            peers.sendNotice(message); // first, so that the follower knows the reason
-            peers.sendRefusal(message, split.refused());
+            peers.sendNotice(message, split.refused());
         }
         return split.taken().isEmpty()
                 ? null

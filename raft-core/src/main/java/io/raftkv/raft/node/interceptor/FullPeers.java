@@ -1,10 +1,9 @@
 package io.raftkv.raft.node.interceptor;
 
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PeerProgress;
-import io.raftkv.raft.core.ProposalsRefused;
 import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.Environment;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +16,7 @@ import java.util.stream.Collectors;
  * The other servers that refuse writes for lack of disk space. A leader must know them even if it has free space itself: a write
  * that no majority can store would stay in its log, ahead of the deletions that could free the space.
  *
- * <p>Such a server repeats a {@link Notice.DiskFull} with each heartbeat, which is valid for an election timeout. Used only by the
+ * <p>Such a server repeats a {@link Notice} with each heartbeat, which is valid for an election timeout. Used only by the
  * consensus loop.
  */
 final class FullPeers {
@@ -44,28 +43,18 @@ final class FullPeers {
         this.timeoutNanos = raft.config().electionTimeout().toNanos();
     }
 
-    void sendNotice(Message answered) {
-        environment.transport().send(new Notice.DiskFull().inResponseTo(answered));
-    }
-
-    /** Refuses the forwarded proposals with these numbers, for a reason that earlier releases know, too. */
-    void sendRefusal(Message answered, List<Long> numbers) {
+    /** Also refuses the forwarded proposals with these numbers. */
+    void sendNotice(Message answered, List<Long> refused) {
         environment
                 .transport()
-                .send(new ProposalsRefused(
-                        raft.self(), answered.from(), answered.term(), numbers, Refusal.TOO_MANY_UNCOMMITTED));
+                .send(new Notice(raft.self(), answered.from(), answered.term(), Notice.Kind.DISK_FULL, refused));
     }
 
-    /** Returns whether the message is a notice, and remembers it if so. */
-    boolean takeNotice(Message message) {
-        if (Notice.in(message) instanceof Notice.DiskFull) {
-            forgetEarlierTerms();
-            if (message.term() == term) {
-                noticedAt.put(message.from(), environment.nanoTime());
-            }
-            return true;
+    void remember(Notice notice) {
+        forgetEarlierTerms();
+        if (notice.term() == term) {
+            noticedAt.put(notice.from(), environment.nanoTime());
         }
-        return false;
     }
 
     /** Whether this server follows a leader that refuses writes, or leads and would need a full follower for a majority. */

@@ -4,6 +4,7 @@ import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package io.raftkv.raft.node.interceptor;
 
 import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.ForwardedRead;
+import io.raftkv.raft.core.ForwardedReadResponse;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
@@ -12,6 +14,8 @@ import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.StorageException;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stops a server whose leader lacks a committed entry, before that leader overwrites what may be the only copy. Raft rules such a
@@ -24,7 +28,11 @@ public final class LeaderCompleteness {
     /** A few messages with an old commit index are normal, because the network may reorder them. */
     private static final int OLD_MESSAGES_PER_READ = 10;
 
+    /** A read that was sent when the entry at {@code index} was known to be committed. Its id is random, like that of any read. */
+    private record Question(long readId, long index) {}
+
     private final Raft raft;
+    private final RandomGenerator random;
     private final Disk disk;
     private final Consumer<Message> send;
     private final Consumer<CommitHint> store;
@@ -33,11 +41,18 @@ public final class LeaderCompleteness {
     private CommitHint committed = CommitHint.NONE;
 
     private int oldMessages;
+    private @Nullable Question question;
 
     /** Begins with the hint of the last run, if the log and the term that it describes have survived. */
     public LeaderCompleteness(
-            Raft raft, Disk disk, CommitHint stored, Consumer<Message> send, Consumer<CommitHint> store) {
+            Raft raft,
+            RandomGenerator random,
+            Disk disk,
+            CommitHint stored,
+            Consumer<Message> send,
+            Consumer<CommitHint> store) {
         this.raft = raft;
+        this.random = random;
         this.disk = disk;
         this.send = send;
         this.store = store;
@@ -85,10 +100,9 @@ public final class LeaderCompleteness {
                         || (request.prevLog().index() < index
                                 && request.entries().stream().anyMatch(this::conflicts));
             case InstallSnapshot request -> conflicts(request.snapshot().lastIncluded());
-            default ->
-                Notice.in(message) instanceof Notice.CommitAnswer answer
-                        && answer.index() == index
-                        && answer.commitIndex() < index;
+            case ForwardedReadResponse.Granted answer ->
+                question != null && answer.readId() == question.readId() && answer.readIndex() < question.index();
+            default -> false;
         };
     }
 
@@ -113,7 +127,10 @@ public final class LeaderCompleteness {
         oldMessages = isOld ? oldMessages + 1 : 0;
         if (oldMessages == OLD_MESSAGES_PER_READ) {
             oldMessages = 0;
-            send.accept(new Notice.CommitQuestion(own.index()).inResponseTo(request));
+            if (question == null || question.index() != own.index()) {
+                question = new Question(random.nextLong(), own.index());
+            }
+            send.accept(new ForwardedRead(raft.self(), request.from(), request.term(), question.readId()));
         }
     }
 }

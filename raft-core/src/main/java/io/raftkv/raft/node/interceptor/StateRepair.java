@@ -2,6 +2,7 @@ package io.raftkv.raft.node.interceptor;
 
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.Raft;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ public final class StateRepair {
 
     /** Must be called with each message from a peer. Returns whether the core should get it. */
     boolean admits(Message message, long now) {
-        if (Notice.in(message) instanceof Notice.StateDiffers) {
+        if (message instanceof Notice notice && notice.kind() == Notice.Kind.STATE_DIFFERS) {
             if (raft.isLeader() && raft.configuration().contains(message.from())) {
                 sendSnapshot.accept(message.from());
             }
@@ -40,7 +41,7 @@ public final class StateRepair {
         }
         if (message instanceof AppendEntries && now >= nextNotice && needsSnapshot.getAsBoolean()) {
             nextNotice = now + raft.config().electionTimeout().toNanos();
-            network.accept(new Notice.StateDiffers().inResponseTo(message));
+            network.accept(Notice.inResponseTo(message, Notice.Kind.STATE_DIFFERS));
         }
         return true;
     }

@@ -168,6 +168,7 @@ public final class Pipeline<R> {
                 wipedServer,
                 new LeaderCompleteness(
                         raft,
+                        environment.random(),
                         environment.disk(),
                         storage.commitHint(),
                         environment.transport()::send,

@@ -40,6 +40,7 @@ class LeaderCompletenessTest {
         var raft = new Raft(RaftConfig.of(1, Configuration.of(1L, 2L, 3L)), state, new SplittableRandom(1), 0);
         return new LeaderCompleteness(
                 raft,
+                new SplittableRandom(2),
                 NioDisk.open(directory),
                 new CommitHint(new LogPosition(7, 3), PROPOSAL, knownInTerm),
                 sent::add,

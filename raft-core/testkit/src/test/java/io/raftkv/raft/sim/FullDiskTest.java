@@ -3,6 +3,10 @@ package io.raftkv.raft.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.ForwardedProposals;
+import io.raftkv.raft.core.ForwardedRead;
+import io.raftkv.raft.core.ForwardedReadResponse;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.ProposalsRefused;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
@@ -32,6 +36,7 @@ class FullDiskTest {
     private static final long WRITE = 1;
     private static final long MAKES_ROOM = -1; // as Journal has it
     private static final int WRITES = 100;
+    private static final long QUESTION_OF_BUILD_1814 = 0x5ca1_ab1e_0000_0002L;
 
     private final Simulation simulation = new Simulation(1);
     private final Map<Long, Journal> journals = new HashMap<>();
@@ -107,7 +112,7 @@ class FullDiskTest {
         long leader = cluster.leaders().getFirst();
         long term = cluster.node(leader).status().term() - termsAgo;
         for (long follower : followersOf(cluster)) {
-            var notice = new ProposalsRefused(follower, leader, term, List.of(), Refusal.TOO_MANY_UNCOMMITTED);
+            var notice = new Notice(follower, leader, term, Notice.Kind.DISK_FULL, List.of());
             cluster.network().send(new Parcel.OfMessage(notice));
         }
         simulation.runFor(Duration.ofMillis(100));
@@ -115,12 +120,56 @@ class FullDiskTest {
         assertThat(answerTo(cluster, leader, WRITE).state()).isEqualTo(isRefused ? State.FAILED : State.SUCCESS);
     }
 
+    /** That build sends its notices as refusals of nothing, and as a read whose id contains an index. */
+    @Test
+    void noticesOfBuild1814RefuseNoWriteAndAnswerNoRead() {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        long follower = followersOf(cluster).getFirst();
+        long term = cluster.node(leader).status().term();
+        assertThat(answerTo(cluster, leader, WRITE)).isCompleted();
+        long written = cluster.node(leader).status().commitIndex();
+        cluster.network()
+                .hold(parcel -> parcel instanceof Parcel.OfMessage(ForwardedRead read)
+                        && read.from() == follower
+                        && !isQuestion(read));
+        CompletableFuture<Long> read = cluster.node(follower).read();
+        simulation.runFor(Duration.ofMillis(10));
+
+        for (long other : followersOf(cluster)) {
+            sendNoticesOfBuild1814(cluster, other, leader, term);
+            sendNoticesOfBuild1814(cluster, leader, other, term);
+        }
+        simulation.runFor(Duration.ofMillis(100));
+        assertThat(read).isNotDone();
+
+        cluster.network().release();
+        simulation.runFor(Duration.ofMillis(100));
+        assertThat(read.resultNow()).isGreaterThanOrEqualTo(written);
+        for (long server : cluster.ids()) {
+            assertThat(answerTo(cluster, server, WRITE)).isCompleted();
+            assertThat(cluster.node(server).status().term()).isEqualTo(term);
+        }
+    }
+
+    private static boolean isQuestion(ForwardedRead read) {
+        return read.readId() == QUESTION_OF_BUILD_1814;
+    }
+
+    private static void sendNoticesOfBuild1814(SimulatedCluster<Long> cluster, long from, long to, long term) {
+        List.<Message>of(
+                        new ProposalsRefused(from, to, term, List.of(), Refusal.TOO_MANY_UNCOMMITTED),
+                        new ForwardedReadResponse.Refused(from, to, term, 0),
+                        new ForwardedRead(from, to, term, QUESTION_OF_BUILD_1814),
+                        new ForwardedReadResponse.Granted(from, to, term, QUESTION_OF_BUILD_1814, 0))
+                .forEach(notice -> cluster.network().send(new Parcel.OfMessage(notice)));
+    }
+
     @Test
     void writeThatAFollowerForwardsBeforeItKnowsIsRefused() {
         var cluster = cluster(5);
         long follower = followersOf(cluster).getLast();
-        cluster.network()
-                .hold(parcel -> parcel.to() == follower && parcel instanceof Parcel.OfMessage(ProposalsRefused notice));
+        cluster.network().hold(parcel -> parcel.to() == follower && parcel instanceof Parcel.OfMessage(Notice notice));
         fillAllFollowersButTheLast(cluster);
         cluster.network().held().forEach(cluster.network()::drop);
         var isForwarded = new AtomicBoolean();
@@ -212,6 +261,8 @@ class FullDiskTest {
         cluster.network().observe((parcel, arrival) -> {
             if (parcel instanceof Parcel.OfMessage(ProposalsRefused refusal)) {
                 refused.addAll(refusal.numbers());
+            } else if (parcel instanceof Parcel.OfMessage(Notice notice)) {
+                refused.addAll(notice.refused());
             }
         });
         return refused;

@@ -14,6 +14,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.Proposal;
@@ -76,6 +77,7 @@ public final class Words {
                         + request.snapshot().lastIncluded().term() + " configuration="
                         + of(request.snapshot().configuration());
             case TimeoutNow ignored -> term;
+            case Notice notice -> term + " " + notice.kind();
         };
     }
 

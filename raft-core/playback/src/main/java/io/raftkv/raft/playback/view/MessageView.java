@@ -13,6 +13,7 @@ import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Notice;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.ProposalsRefused;
@@ -83,6 +84,7 @@ final class MessageView {
             }
             case ForwardedReadResponse.Refused ignored -> answer(view, "Forwarded read", false);
             case ForwardedChange ignored -> view.put("kind", "Forwarded change");
+            case Notice ignored -> view.put("kind", "Notice");
         }
         return view;
     }
