@@ -135,6 +135,8 @@
     <!-- For the steps of a module whose tests are all slow, which would start a JVM and print that it has found nothing. -->
     <raftkv.slow.test.phase>none</raftkv.slow.test.phase>
     <raftkv.slow.it.phase>none</raftkv.slow.it.phase>
+    <!-- A module's packages that are marked @Internal without having that name, to be left out of its Javadoc. -->
+    <raftkv.internal-packages>none</raftkv.internal-packages>
     <!-- Runs programs during the build. -->
     <raftkv.java>${java.home}/bin/java</raftkv.java>
   </properties>
@@ -445,6 +447,8 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all</arg>
+              <!-- gRPC has only automatic modules. ApiTest checks the signatures of the API, without the internal packages. -->
+              <arg>-Xlint:-requires-automatic,-requires-transitive-automatic,-exports,-missing-explicit-ctor</arg>
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
@@ -453,6 +457,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <proc>none</proc>
+                <useModulePath>false</useModulePath>
               </configuration>
             </execution>
           </executions>
@@ -512,6 +517,7 @@
             <redirectTestOutputToFile>${raftkv.test.quiet}</redirectTestOutputToFile>
             <printSummary>${raftkv.test.names}</printSummary>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
           </configuration>
         </plugin>
         <plugin>
@@ -535,7 +541,8 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
-            <!-- The jars name their modules but have no module-info, with which the plugin would want to begin. -->
+            <excludePackageNames>*.internal:*.internal.*:*.proto:*.proto.*:${raftkv.internal-packages}</excludePackageNames>
+            <!-- Most jars only name their modules, and have no module-info, with which the plugin would want to begin. -->
             <legacyMode>true</legacyMode>
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
@@ -559,6 +566,7 @@
             <redirectTestOutputToFile>${raftkv.test.quiet}</redirectTestOutputToFile>
             <printSummary>${raftkv.test.names}</printSummary>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
           </configuration>
           <executions>
             <execution>
@@ -864,7 +872,7 @@
                         NullAway: everything of ours, but not what protoc generates. AddressSelection: a server listens at
                         the one address it is told, all others of a host name are not its own.
                       -->
-                      <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:AddressSelection:OFF -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftkv -XepOpt:NullAway:UnannotatedSubPackages=io.raftkv.raft.transport.proto,io.raftkv.client.proto,io.raftkv.server.proto</arg>
+                      <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:AddressSelection:OFF -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftkv -XepOpt:NullAway:UnannotatedSubPackages=io.raftkv.raft.internal.transport.proto,io.raftkv.client.proto,io.raftkv.server.proto</arg>
                       <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                       <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                       <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -21,6 +21,7 @@
     <!-- Each test runs a cluster of its own. With more at a time, the servers are too slow to be tested. -->
     <raftkv.it.jvms>1C</raftkv.it.jvms>
     <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
+    <raftkv.internal-packages>*.campaign:*.checker.*:*.command:*.determinism:*.etcd:*.invariant:*.machine:*.net:*.os:*.real</raftkv.internal-packages>
   </properties>
 
   <dependencies>
@@ -212,20 +213,6 @@
         <configuration>
           <!-- With the two modules that come with this library. -->
           <sourcepath>src/main/java:checker/src/main/java:model-checker/src/main/java</sourcepath>
-          <groups>
-            <group>
-              <title>Test</title>
-              <packages>io.raftkv.jepsen:io.raftkv.jepsen.junit:io.raftkv.jepsen.run:io.raftkv.jepsen.sim:io.raftkv.jepsen.process:io.raftkv.jepsen.system:io.raftkv.jepsen.node:io.raftkv.jepsen.workload:io.raftkv.jepsen.nemesis:io.raftkv.jepsen.shrink:io.raftkv.jepsen.report:io.raftkv.jepsen.history:io.raftkv.jepsen.model:io.raftkv.jepsen.checker:io.raftkv.jepsen.trace</packages>
-            </group>
-            <group>
-              <title>Learn</title>
-              <packages>io.raftkv.jepsen.explore</packages>
-            </group>
-            <group>
-              <title>Internal</title>
-              <packages>io.raftkv.*</packages>
-            </group>
-          </groups>
         </configuration>
       </plugin>
     </plugins>

@@ -31,7 +31,6 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler-proxy</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -129,24 +128,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- The generated classes would be three quarters of it. Their .proto files are in the jar. -->
-          <excludePackageNames>io.raftkv.client.proto:io.raftkv.client.proto.*</excludePackageNames>
-          <groups>
-            <group>
-              <title>Embed</title>
-              <packages>io.raftkv.client</packages>
-            </group>
-            <group>
-              <title>Internal</title>
-              <packages>io.raftkv.*</packages>
-            </group>
-          </groups>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -214,8 +214,8 @@
         <targetPath>META-INF/sources</targetPath>
         <includes>
           <include>io/raftkv/raft/core/*.java</include>
-          <include>io/raftkv/raft/node/pipeline/Applier.java</include>
-          <include>io/raftkv/raft/node/pipeline/LogWriter.java</include>
+          <include>io/raftkv/raft/internal/node/pipeline/Applier.java</include>
+          <include>io/raftkv/raft/internal/node/pipeline/LogWriter.java</include>
         </includes>
       </resource>
     </resources>
@@ -235,6 +235,8 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
+          <!-- Their directory would count as a package of the module, and kv-client has one of the same name. -->
+          <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <!-- Stubs without descriptors, which would need grpc-protobuf and with it 3 MB of Google's APIs. -->
@@ -246,33 +248,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- With raft-common, which comes with this library, and without the generated classes. -->
-          <sourcepath>src/main/java:common/src/main/java:target/generated-sources/protobuf</sourcepath>
-          <excludePackageNames>*.proto</excludePackageNames>
-          <groups>
-            <group>
-              <title>Embed</title>
-              <packages>io.raftkv.raft:io.raftkv.raft.service:io.raftkv.raft.session:io.raftkv.raft.node:io.raftkv.raft.host:io.raftkv.raft.snapshot:io.raftkv.raft.storage:io.raftkv.raft.transport:io.raftkv.raft.tls</packages>
-            </group>
-            <group>
-              <title>Test</title>
-              <packages>io.raftkv.raft.sim</packages>
-            </group>
-            <group>
-              <title>Learn</title>
-              <packages>io.raftkv.raft.core:io.raftkv.raft.world:io.raftkv.raft.scenario</packages>
-            </group>
-            <group>
-              <title>Internal</title>
-              <packages>io.raftkv.*</packages>
-            </group>
-          </groups>
-        </configuration>
       </plugin>
     </plugins>
   </build>

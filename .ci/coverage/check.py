@@ -12,7 +12,7 @@ from collections import Counter
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-MODULES = ["raft-core", "raft-core/common", "kv-server", "kv-client"]
+MODULES = ["raft-core", "raft-core/common", "kv-server", "kv-server/cluster", "kv-client", "kv-client/kvctl"]
 PAGE = "jepsen-lite/docs/coverage.md"
 
 

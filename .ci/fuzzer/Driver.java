@@ -1,4 +1,4 @@
-import io.raftkv.raft.sim.FuzzTarget;
+import io.raftkv.raft.sim.internal.FuzzTarget;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -97,4 +97,4 @@ jobs:
       - run: raft-core\bin\explorer --print first-election
       - run: raft-core\bin\explorer --print problem-1
       - run: mvn -B package -Dmaven.test.skip=true
-      - run: mvn -B -pl raft-core -am test "-Dtest=io/raftkv/raft/core/*Test,io/raftkv/raft/scenario/**/*Test"
+      - run: mvn -B -pl raft-core/course -am test -Dsurefire.failIfNoSpecifiedTests=false "-Dtest=io/raftkv/raft/core/*Test,io/raftkv/raft/scenario/**/*Test"

@@ -20,6 +20,7 @@
     <raftkv.module>io.raftkv.jepsen.checker</raftkv.module>
     <raftkv.class-path.phase>none</raftkv.class-path.phase>
     <raftkv.test.jvms>1</raftkv.test.jvms>
+    <raftkv.internal-packages>io.raftkv.jepsen.checker.*</raftkv.internal-packages>
   </properties>
 
   <dependencies>

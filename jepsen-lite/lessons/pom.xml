@@ -18,6 +18,7 @@
   <properties>
     <raftkv.module>io.raftkv.jepsen.lesson</raftkv.module>
     <skipTests>${raftkv.skip.tester}</skipTests>
+    <raftkv.internal-packages>*.command:*.mistake:*.script:*.show</raftkv.internal-packages>
   </properties>
 
   <dependencies>

@@ -21,6 +21,7 @@
     <raftkv.test.jvms>1</raftkv.test.jvms>
     <!-- Every "-pl MODULE -am test -Dtest=NAME" passes through this module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <raftkv.internal-packages>io.raftkv.common:io.raftkv.common.*</raftkv.internal-packages>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@
 
   <properties>
     <raftkv.module>io.raftkv.raft.course</raftkv.module>
+    <raftkv.internal-packages>io.raftkv.raft.mistake:io.raftkv.raft.scenario.*</raftkv.internal-packages>
   </properties>
 
   <dependencies>

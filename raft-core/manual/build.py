@@ -113,21 +113,21 @@ def stage_scripts() -> None:
 
 
 def is_internal(source: Path) -> bool:
-    files = source, source.with_name("package-info.java")
-    return any(file.exists() and re.search(r"(?m)^@[\w.]*Internal\b", file.read_text()) for file in files)
+    package = source.with_name("package-info.java")
+    return source.name == "module-info.java" or (package.exists() and "\n@Internal\n" in package.read_text())
 
 
 def build_javadoc(javadoc: str, java_version: int) -> Path:
-    """One Javadoc for all libraries. Maven's plugin could leave out internal packages, but not internal types."""
+    """One Javadoc for all libraries."""
     api = TOOLS / "api"
     roots = [Path(library, root, "src/main/java") for library in LIBRARIES for root in SOURCE_ROOTS]
-    overviews = [Path(library, "src/main/javadoc/overview.html") for library in LIBRARIES]
+    overviews = [file for file in (root.with_name("javadoc") / "overview.html" for root in roots) if file.exists()]
     files = [file for root in roots for file in root.rglob("*")]
     if api.exists() and all(file.stat().st_mtime < api.stat().st_mtime for file in [*files, *overviews, Path(__file__)]):
         return api
     print("manual: generating the Javadoc", file=sys.stderr)
-    bodies = (re.split("</?body>|<h1>Internal", file.read_text())[1].replace("h1>", "h3>") for file in overviews)
-    overview = "".join(f"<h2>{library}</h2>{body}" for library, body in zip(LIBRARIES, bodies))
+    parts = (re.split("</?title>|</?body>", file.read_text()) for file in overviews)
+    overview = "".join(f"<h2>{part[1]}</h2>{part[3].replace('h1>', 'h3>')}" for part in parts)
     (WORK / "overview.html").write_text(f"<body>{overview}</body>")
     jars = [*Path("jepsen-lite/selftest/target/lib").glob("*.jar"), "raft-core/course/target/classes", *TOOLS.glob("junit/*.jar")]
     command = [javadoc, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-quiet", "-Xdoclint:none", "-notimestamp"]

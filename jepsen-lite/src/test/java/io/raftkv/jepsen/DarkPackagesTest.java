@@ -28,7 +28,7 @@ class DarkPackagesTest {
 
         assertThat(check.getErrorStream())
                 .asString(StandardCharsets.UTF_8)
-                .contains("only 49 % of io.raftkv.raft.session:", "only 0 % of io.raftkv.raft.http2:")
+                .contains("only 49 % of io.raftkv.raft.session:", "only 0 % of io.raftkv.raft.internal.http2:")
                 .doesNotContain("io.raftkv.raft.core", "io.raftkv.server.training", "correct the row");
         assertThat(check.waitFor()).isOne();
     }

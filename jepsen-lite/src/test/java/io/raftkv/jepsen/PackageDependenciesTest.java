@@ -4,10 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.stream.Stream;
 
 /** What judges histories stands by itself, so that it can judge any store's: checker upon model upon history. */
@@ -70,7 +73,21 @@ class PackageDependenciesTest {
 
     @ArchTest
     static final ArchRule packagesFormNoCycle =
-            slices().matching("io.raftkv.jepsen.(**)").should().beFreeOfCycles();
+            slices().assignedFrom(new WithItsInternalPart()).should().beFreeOfCycles();
+
+    private static final class WithItsInternalPart implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return type.getPackageName().startsWith("io.raftkv.jepsen.")
+                    ? SliceIdentifier.of(type.getPackageName().replace(".internal", ""))
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "each package with its internal part";
+        }
+    }
 
     private static String[] packages(String... names) {
         return Stream.of(names).map(name -> "io.raftkv.jepsen." + name + "..").toArray(String[]::new);

@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.raftkv.client.internal.Departure;
+import io.raftkv.client.internal.Verdict;
 import io.raftkv.client.proto.raftkv.BackupGrpc;
 import io.raftkv.client.proto.raftkv.BackupRequest;
 import io.raftkv.client.proto.raftkv.KeyspacePlan;

@@ -1,5 +1,7 @@
 package io.raftkv.client;
 
+import io.raftkv.common.Internal;
+
 /**
  * The address at which a server accepts clients.
  *
@@ -59,8 +61,13 @@ public record Endpoint(String host, int port, boolean hasTls) {
                 "endpoint \"" + text + "\" is not of the form host:port, such as 127.0.0.1:2379 or [::1]:2379");
     }
 
-    /** Host and port, without a scheme. */
-    String authority() {
+    /**
+     * Host and port, without a scheme.
+     *
+     * @hidden
+     */
+    @Internal
+    public String authority() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 

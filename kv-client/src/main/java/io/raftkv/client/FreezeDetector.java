@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import io.raftkv.client.internal.ClientEnvironment;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

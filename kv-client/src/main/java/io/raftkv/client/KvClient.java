@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
+import io.raftkv.client.internal.ClientEnvironment;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.common.DependencyVersions;
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -52,7 +54,9 @@ public final class KvClient implements AutoCloseable {
         this(config, ClientEnvironment.SYSTEM, false);
     }
 
-    KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
+    /** @hidden */
+    @Internal
+    public KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
         DependencyVersions.check();
         this.config = config;
         this.connections = Connections.to(config, environment);
@@ -498,8 +502,13 @@ public final class KvClient implements AutoCloseable {
                 .run(connections.only(endpoint).channel(0), login == null ? "" : Blocking.join(login.token()));
     }
 
-    /** Empty unless this client has logged in. */
-    String token() {
+    /**
+     * Empty unless this client has logged in.
+     *
+     * @hidden
+     */
+    @Internal
+    public String token() {
         var login = connections.login();
         return login == null ? "" : login.lastToken();
     }

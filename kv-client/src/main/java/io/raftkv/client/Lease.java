@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.client.internal.ClientEnvironment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

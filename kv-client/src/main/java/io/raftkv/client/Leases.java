@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.client.internal.ClientEnvironment;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;

@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.grpc.Status;
+import io.raftkv.client.internal.Verdict;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.grpc.MethodDescriptor;
+import io.raftkv.client.internal.ClientEnvironment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

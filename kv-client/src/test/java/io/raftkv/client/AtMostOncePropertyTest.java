@@ -22,8 +22,8 @@ class AtMostOncePropertyTest {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     @Property(tries = 40, shrinking = ShrinkingMode.OFF)
-    void putIsDoneAtMostOnceAndItsResultTellsTheTruth(@ForAll @Size(3) List<FakeServer.Behaviour> behaviours) {
-        List<FakeServer> servers = behaviours.stream().map(FakeServer::that).toList();
+    void putIsDoneAtMostOnceAndItsResultTellsTheTruth(@ForAll @Size(3) List<FakeServer.Behaviour> generators) {
+        List<FakeServer> servers = generators.stream().map(FakeServer::that).toList();
         try (var client = new KvClient(
                 KvClientConfig.of(servers.stream().map(FakeServer::endpoint).toList())
                         .requestTimeout(TIMEOUT))) {
@@ -35,8 +35,8 @@ class AtMostOncePropertyTest {
                     .mapToLong(server -> server.requests().size())
                     .sum();
             long done = 0;
-            for (int i = 0; i < behaviours.size(); i++) {
-                done += DONE.contains(behaviours.get(i))
+            for (int i = 0; i < generators.size(); i++) {
+                done += DONE.contains(generators.get(i))
                         ? servers.get(i).requests().size()
                         : 0;
             }

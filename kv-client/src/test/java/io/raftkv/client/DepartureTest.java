@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.raftkv.client.internal.Departure;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import java.util.concurrent.CompletableFuture;

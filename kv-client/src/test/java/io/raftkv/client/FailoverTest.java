@@ -484,8 +484,8 @@ class FailoverTest {
         }
     }
 
-    private FakeServer server(FakeServer.Behaviour behaviour) {
-        var server = FakeServer.that(behaviour);
+    private FakeServer server(FakeServer.Behaviour generator) {
+        var server = FakeServer.that(generator);
         open.add(server);
         return server;
     }

@@ -72,19 +72,19 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<Message> messages = new CopyOnWriteArrayList<>();
     private final List<Metadata> headers = new CopyOnWriteArrayList<>();
-    private final Queue<Behaviour> firstBehaviours = new ConcurrentLinkedQueue<>();
-    private final Behaviour behaviour;
+    private final Queue<Behaviour> firstGenerators = new ConcurrentLinkedQueue<>();
+    private final Behaviour generator;
     private Server server;
 
-    private FakeServer(Behaviour behaviour) {
-        this.behaviour = behaviour;
+    private FakeServer(Behaviour generator) {
+        this.generator = generator;
         this.server = listen(FreePorts.pick());
         this.port = server.getPort();
     }
 
-    public static FakeServer that(Behaviour behaviour) {
-        var server = new FakeServer(behaviour);
-        if (behaviour == Behaviour.IS_DOWN) {
+    public static FakeServer that(Behaviour generator) {
+        var server = new FakeServer(generator);
+        if (generator == Behaviour.IS_DOWN) {
             server.stop();
         }
         return server;
@@ -109,8 +109,8 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
     }
 
     /** Treats the next requests in these ways, one each, and later ones as usual. */
-    FakeServer after(Behaviour... behaviours) {
-        firstBehaviours.addAll(List.of(behaviours));
+    FakeServer after(Behaviour... generators) {
+        firstGenerators.addAll(List.of(generators));
         return this;
     }
 
@@ -159,7 +159,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
     private <T> void serve(String name, Message request, T response, StreamObserver<T> answer) {
         messages.add(request);
         requests.add(name);
-        switch (Objects.requireNonNullElse(firstBehaviours.poll(), behaviour)) {
+        switch (Objects.requireNonNullElse(firstGenerators.poll(), generator)) {
             case ANSWERS -> {
                 answer.onNext(response);
                 answer.onCompleted();
@@ -224,7 +224,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
         @Override
         public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> answer) {
             var all = SNAPSHOT.concat(ByteString.fromHex(SNAPSHOT_DIGEST));
-            int end = behaviour == Behaviour.ANSWERS ? all.size() : all.size() - 1;
+            int end = generator == Behaviour.ANSWERS ? all.size() : all.size() - 1;
             for (int at = 0; at < end; at += SNAPSHOT_PART_BYTES) {
                 answer.onNext(SnapshotResponse.newBuilder()
                         .setBlob(all.substring(at, Math.min(end, at + SNAPSHOT_PART_BYTES)))
@@ -239,7 +239,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
     private final class Sessions extends SessionGrpc.SessionImplBase {
         @Override
         public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> answer) {
-            if (behaviour == Behaviour.REFUSES) {
+            if (generator == Behaviour.REFUSES) {
                 fail(answer, Status.UNIMPLEMENTED, "unknown service raftkv.client.Session");
                 return;
             }

@@ -13,6 +13,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.raftkv.client.internal.ClientEnvironment;
 import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;

@@ -13,6 +13,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.client.internal.ClientEnvironment;
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateResponse;

@@ -3,6 +3,7 @@ package io.raftkv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.raftkv.client.internal.Verdict;
 import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
 

@@ -38,10 +38,9 @@
  * <tr><td>{@code replica}</td><td>puts one replica of a keyspace together, and lists the order of the checks</td></tr>
  * <tr><td>{@code machine}</td><td>gives the replicas their disks and threads</td></tr>
  * <tr><td>{@code server} itself</td><td>starts and stops all of this</td></tr>
- * <tr><td>{@code diagnose}, {@code kubernetes}, {@code localcluster.live}</td><td>parts of the programs below: examines
- *     directories and logs; shrinks a StatefulSet; shows a running cluster</td></tr>
- * <tr><td>{@code backup.command}, {@code localcluster}, {@code training}</td><td>programs: {@code kvutl}, {@code cluster},
- *     and the preparation of the first start</td></tr>
+ * <tr><td>{@code diagnose}, {@code kubernetes}</td><td>parts of {@code kvutl}: examines directories and logs; shrinks a
+ *     StatefulSet</td></tr>
+ * <tr><td>{@code backup.command}, {@code training}</td><td>programs: {@code kvutl}, and the preparation of the first start</td></tr>
  * </table>
  */
 package io.raftkv.server;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.ctl.KvctlRun;
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.SelfSigned;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.raftkv.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.raft.sim.Damage;
+import io.raftkv.raft.sim.internal.Damage;
 import io.raftkv.server.config.ConfigFile;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;

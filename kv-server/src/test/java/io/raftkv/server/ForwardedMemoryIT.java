@@ -20,7 +20,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.common.FreePorts;
-import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.internal.http2.Http2;
 import io.raftkv.server.api.route.ForwardingService;
 import io.raftkv.server.budget.Charge;
 import io.raftkv.server.budget.MemoryBudget;

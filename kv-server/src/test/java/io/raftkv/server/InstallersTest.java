@@ -3,8 +3,8 @@ package io.raftkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.common.FreePorts;
-import io.raftkv.raft.tls.Identity;
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.Identity;
+import io.raftkv.common.tls.SelfSigned;
 import io.raftkv.server.config.ServerCommand;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannelBuilder;
 import io.raftkv.client.Member;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.Member;
 import io.raftkv.client.Put;
-import io.raftkv.raft.transport.PeerTlsPolicy;
+import io.raftkv.raft.internal.transport.PeerTlsPolicy;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;

@@ -82,7 +82,7 @@ class PackageDependenciesTest {
             .that()
             .resideInAPackage("io.raftkv.server..")
             .and()
-            .resideOutsideOfPackages("io.raftkv.server", "io.raftkv.server.localcluster", "io.raftkv.server.training")
+            .resideOutsideOfPackages("io.raftkv.server", "io.raftkv.server.training")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.raftkv.server");

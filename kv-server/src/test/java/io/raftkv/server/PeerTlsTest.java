@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Member;
-import io.raftkv.raft.http2.Http2;
-import io.raftkv.raft.tls.PemFile;
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.PemFile;
+import io.raftkv.common.tls.SelfSigned;
+import io.raftkv.raft.internal.http2.Http2;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.ServerCommand;

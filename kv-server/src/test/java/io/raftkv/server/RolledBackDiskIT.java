@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftkv.raft.storage.MarkerFile;
+import io.raftkv.raft.internal.storage.MarkerFile;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 package io.raftkv.raft;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -62,7 +61,8 @@ class PackageDependenciesTest {
             UUID.class.getName());
 
     @ArchTest
-    static final ArchRule theAlgorithmUsesOnlyItselfAndPureJava = usesOnlyTheAlgorithmAndPureJava("io.raftkv.raft.core..");
+    static final ArchRule theAlgorithmUsesOnlyItselfAndPureJava =
+            usesOnlyTheAlgorithmAndPureJava("io.raftkv.raft.core..");
 
     static ArchRule usesOnlyTheAlgorithmAndPureJava(String packageName) {
         return classes()
@@ -91,64 +91,43 @@ class PackageDependenciesTest {
     @ArchTest
     static final ArchRule packagesDependInOneDirection = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
-            .withOptionalLayers(true)
             .layer("core")
             .definedBy("io.raftkv.raft.core..")
-            .layer("world")
-            .definedBy("io.raftkv.raft.world..")
             .layer("snapshot")
             .definedBy("io.raftkv.raft.snapshot..")
             .layer("storage")
-            .definedBy("io.raftkv.raft.storage..")
+            .definedBy("io.raftkv.raft.storage..", "io.raftkv.raft.internal.storage..")
             .layer("tls")
-            .definedBy("io.raftkv.raft.tls..")
+            .definedBy("io.raftkv.raft.tls..", "io.raftkv.common.tls..")
             .layer("http2")
-            .definedBy("io.raftkv.raft.http2..")
+            .definedBy("io.raftkv.raft.internal.http2..")
             .layer("transport")
-            .definedBy("io.raftkv.raft.transport..")
+            .definedBy("io.raftkv.raft.transport..", "io.raftkv.raft.internal.transport..")
             .layer("node")
-            .definedBy("io.raftkv.raft.node..")
+            .definedBy("io.raftkv.raft.node..", "io.raftkv.raft.internal.node..")
             .layer("session")
-            .definedBy("io.raftkv.raft.session..")
+            .definedBy("io.raftkv.raft.session..", "io.raftkv.raft.internal.session..")
             .layer("service")
             .definedBy("io.raftkv.raft.service..")
             .layer("host")
             .definedBy("io.raftkv.raft.host..")
-            .layer("sim")
-            .definedBy("io.raftkv.raft.sim..")
-            .layer("scenario")
-            .definedBy("io.raftkv.raft.scenario..")
-            .layer("mistake")
-            .definedBy("io.raftkv.raft.mistake..")
-            .layer("playback")
-            .definedBy("io.raftkv.raft.playback..")
             .whereLayer("service")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("session")
             .mayOnlyBeAccessedByLayers("service")
-            .whereLayer("mistake")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("playback")
-            .mayOnlyBeAccessedByLayers("scenario")
-            .whereLayer("world")
-            .mayOnlyBeAccessedByLayers("sim", "playback")
             .whereLayer("snapshot")
-            .mayOnlyBeAccessedByLayers("storage", "transport", "node", "host", "sim", "scenario")
+            .mayOnlyBeAccessedByLayers("storage", "transport", "node", "host")
             .whereLayer("storage")
-            .mayOnlyBeAccessedByLayers("node", "service", "host", "sim", "scenario")
+            .mayOnlyBeAccessedByLayers("node", "service", "host")
             .whereLayer("tls")
             .mayOnlyBeAccessedByLayers("transport")
             .whereLayer("http2")
             .mayOnlyBeAccessedByLayers("transport")
             .whereLayer("transport")
-            .mayOnlyBeAccessedByLayers("node", "service", "host", "sim", "scenario")
+            .mayOnlyBeAccessedByLayers("node", "service", "host")
             .whereLayer("node")
-            .mayOnlyBeAccessedByLayers("session", "service", "host", "sim", "scenario", "playback")
+            .mayOnlyBeAccessedByLayers("session", "service", "host")
             .whereLayer("host")
-            .mayOnlyBeAccessedByLayers("sim")
-            .whereLayer("sim")
-            .mayOnlyBeAccessedByLayers("scenario")
-            .whereLayer("scenario")
             .mayNotBeAccessedByAnyLayer();
 
     private static Predicate<JavaClass> isPure() {

@@ -1,6 +1,6 @@
 /**
  * JMH benchmarks of parts of the hot path, run by {@code benchmarks/bin/jmh}. Two more are in the packages that they
- * measure, because they need package-private classes: {@link io.raftkv.raft.storage.FrameEncodingBenchmark} and {@link
- * io.raftkv.raft.transport.MarshallingBenchmark}.
+ * measure, because they need package-private classes: {@link io.raftkv.raft.internal.storage.FrameEncodingBenchmark} and {@link
+ * io.raftkv.raft.internal.transport.MarshallingBenchmark}.
  */
 package io.raftkv.benchmarks.micro;

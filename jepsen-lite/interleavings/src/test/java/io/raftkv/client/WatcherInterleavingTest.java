@@ -8,6 +8,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.raftkv.client.internal.ClientEnvironment;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.interleaving.Race;
 import java.util.ArrayList;

@@ -18,7 +18,8 @@ import org.objectweb.asm.tree.ClassNode;
 @Tag("slow")
 class SharedFieldsTest {
 
-    private static final List<String> MODULES = List.of("raft-core/common", "raft-core", "kv-client", "kv-client/kvctl", "kv-server", "kv-server/cluster");
+    private static final List<String> MODULES =
+            List.of("raft-core/common", "raft-core", "kv-client", "kv-client/kvctl", "kv-server", "kv-server/cluster");
 
     @Test
     void eachFieldOfASharedClassIsVolatileOrLockedOrListed() throws IOException {

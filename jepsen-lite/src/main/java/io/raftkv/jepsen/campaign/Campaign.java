@@ -5,19 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.ProcessDraw;
-import io.raftkv.jepsen.process.ProcessTrial;
-import io.raftkv.jepsen.process.RealRuns;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
+import io.raftkv.jepsen.process.internal.ProcessTrial;
+import io.raftkv.jepsen.process.internal.RealRuns;
 import io.raftkv.jepsen.real.ControlRun;
 import io.raftkv.jepsen.real.RealRun;
-import io.raftkv.jepsen.report.CiReport;
-import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.report.RunTrace;
+import io.raftkv.jepsen.report.internal.CiReport;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
-import io.raftkv.jepsen.run.SeedLoop;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.run.internal.SeedLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -94,7 +94,7 @@ public final class Campaign {
     }
 
     /** Makes runs with real processes a part of a search in the simulation, and of its plan. The search must have a time. */
-    public void interleave(ProcessDraw draw, Worlds processes) {
+    public void interleave(ProcessTestGenerator draw, Worlds processes) {
         coverage.checks(List.of(Coverage.REAL_PROCESSES));
         Function<TestSpec, TestResult> trial = test -> {
             try {
@@ -312,7 +312,7 @@ public final class Campaign {
             report.printOutputOfPrograms(world);
             return run;
         } catch (HarnessException brokenOff) {
-            if (world instanceof Retelling opened) {
+            if (world instanceof RunTrace opened) {
                 report.writeLogs(RunReport.ERROR_LOGS, opened);
             }
             throw brokenOff;

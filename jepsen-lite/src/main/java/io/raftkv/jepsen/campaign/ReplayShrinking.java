@@ -6,10 +6,10 @@ import io.raftkv.jepsen.node.Timing;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.RunDirectory;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.run.internal.Runner;
 import io.raftkv.jepsen.shrink.Shrinker;
 import io.raftkv.jepsen.shrink.Shrunk;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class ReplayShrinking {
     /** Begins with a world that has been run, and its violation. No run begins after {@code within}. */
     public ReplayShrinking(
             ReplayableWorld failed, TestResult result, Worlds worlds, Duration within, PrintWriter progress) {
-        this.worlds = failed.retelling() instanceof NodeResult programs && programs.timing() == Timing.IN_STEP
+        this.worlds = failed.runTrace() instanceof NodeResult programs && programs.timing() == Timing.IN_STEP
                 ? (plan, lines) -> NodeWorld.of(lines).hurrying().open(plan, () -> false)
                 : worlds;
         this.progress = progress;
@@ -71,7 +71,7 @@ public final class ReplayShrinking {
         var saved = SavedRun.of(smallest.name(), shrunk.plan(), shrunk.result());
         progress.println("report: "
                 + RunDirectory.write(
-                        saved, shrunk.result(), again, ((ReplayableWorld) smallest).retelling(), directory));
+                        saved, shrunk.result(), again, ((ReplayableWorld) smallest).runTrace(), directory));
         return again;
     }
 }

@@ -2,18 +2,18 @@ package io.raftkv.jepsen.campaign;
 
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.os.TempDirectory;
-import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.process.internal.ServerTraces;
 import io.raftkv.jepsen.real.RealRun;
 import io.raftkv.jepsen.real.Reproduction;
-import io.raftkv.jepsen.report.CiReport;
 import io.raftkv.jepsen.report.ReplayableWorld;
-import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
+import io.raftkv.jepsen.report.RunTrace;
+import io.raftkv.jepsen.report.internal.CiReport;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -93,7 +93,7 @@ public record RunReport(
     void printOutputOfPrograms(World world) {
         if (!echo.isEmpty()
                 && world instanceof ReplayableWorld done
-                && done.retelling() instanceof NodeResult programs) {
+                && done.runTrace() instanceof NodeResult programs) {
             if (echo.contains(Echo.LOGS)) {
                 programs.logs().forEach((node, log) -> log.lines().forEach(line -> err.println(node + ": " + line)));
             }
@@ -220,13 +220,13 @@ public record RunReport(
                 copyServerLogs(directory.resolve(LOGS));
             }
             var traces = new ServerTraces(directory.resolve(LOGS));
-            Retelling retelling = world instanceof ReplayableWorld replayable
-                    ? replayable.retelling()
-                    : world instanceof Retelling own && !own.logs().isEmpty() ? own : traces;
+            RunTrace runTrace = world instanceof ReplayableWorld replayable
+                    ? replayable.runTrace()
+                    : world instanceof RunTrace own && !own.logs().isEmpty() ? own : traces;
             var saved = SavedRun.of(world.name(), world.plan(), result);
             Map<String, String> facts =
                     world instanceof RealRun real ? Reproduction.write(real, processFlags, directory) : Map.of();
-            Path page = RunDirectory.write(saved, result, again(world), retelling, facts, directory);
+            Path page = RunDirectory.write(saved, result, again(world), runTrace, facts, directory);
             err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
             if (!result.isViolated()) {
                 traces.delete(); // they are large
@@ -235,7 +235,7 @@ public record RunReport(
     }
 
     /** Writes only the logs of a run, to a subdirectory. Does not throw, because the reason for that is more important. */
-    void writeLogs(String subdirectory, Retelling run) {
+    void writeLogs(String subdirectory, RunTrace run) {
         if (directory != null
                 && (!run.logs().values().stream().allMatch(String::isBlank)
                         || (serverLogs != null && !serverLogs.startsWith(directory)))) {

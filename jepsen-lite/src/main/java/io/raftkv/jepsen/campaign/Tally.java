@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.campaign;
 
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.nemesis.SystemNemeses;
+import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

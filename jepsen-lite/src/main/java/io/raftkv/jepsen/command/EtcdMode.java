@@ -6,13 +6,13 @@ import io.raftkv.jepsen.campaign.RunReport;
 import io.raftkv.jepsen.campaign.Worlds;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.os.TempDirectory;
-import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
-import io.raftkv.jepsen.run.Draw;
-import io.raftkv.jepsen.run.Extension;
-import io.raftkv.jepsen.run.Extension.Occasion;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.Extension;
+import io.raftkv.jepsen.run.internal.Extension.Occasion;
+import io.raftkv.jepsen.run.internal.TestGenerator;
 import io.raftkv.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,13 +95,13 @@ record EtcdMode(RunCommand run) implements Mode {
             throw run.badUsage("--endpoints allows one test, because each test needs a new store; omit --within");
         }
         String workload = run.isGiven("--workload") ? run.flags.workload() : null;
-        Draw draw = run.validated(() -> new Draw(workload, run.flags.nemesis()));
+        TestGenerator draw = run.validated(() -> new TestGenerator(workload, run.flags.nemesis()));
         String title = options.program().name();
         if (run.world.equals(RunCommand.PROCESSES)) {
             if (!run.checks.isEmpty()) {
                 throw run.badUsage("--checks with --world process describes one test; omit --within");
             }
-            var real = ProcessDraw.of(options, workload, run.flags.nemesis());
+            var real = ProcessTestGenerator.of(options, workload, run.flags.nemesis());
             Coverage plan = Coverage.ofRetried(real.kinds()).workloads(real.workloads());
             Campaign campaign = run.searchOf(title, run.flags.seed(), run.within, plan);
             campaign.announce("plan: " + String.join(", ", real.workloads()) + " under "
@@ -133,7 +133,7 @@ record EtcdMode(RunCommand run) implements Mode {
                     && (workload == null || !Workloads.create(workload).isOnlySimulated())) {
                 campaign.announce(
                         "  real processes: the same tests with servers on loopback, if the search lasts a minute or more");
-                campaign.interleave(ProcessDraw.besideSimulation(workload), quiet(processes(options)));
+                campaign.interleave(ProcessTestGenerator.besideSimulation(workload), quiet(processes(options)));
                 plan.checks(draw.workloads().contains("store") ? findingsOf(Occasion.PROCESSES) : List.of());
             }
             return campaign.search(SavedRuns::worldOf, seed -> draw.test(seed).checks(run.checks), RunCommand.CORES);

@@ -1,12 +1,11 @@
 package io.raftkv.jepsen.command;
 
-import java.util.ServiceLoader;
-import io.raftkv.common.command.BadUsage;
 import io.raftkv.client.internal.Commit;
+import io.raftkv.common.command.BadUsage;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.report.ServeCommand;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.jepsen.report.internal.ServeCommand;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -14,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;

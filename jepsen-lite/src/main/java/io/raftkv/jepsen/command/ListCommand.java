@@ -1,11 +1,11 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
-import io.raftkv.jepsen.nemesis.NemesisCatalog;
-import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
-import io.raftkv.jepsen.node.NodeWorkloads;
+import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Mode;
 import io.raftkv.jepsen.node.NodeWorld;
-import io.raftkv.jepsen.run.Extension;
+import io.raftkv.jepsen.node.internal.NodeWorkloads;
+import io.raftkv.jepsen.run.internal.Extension;
 import io.raftkv.jepsen.workload.Workloads;
 import picocli.CommandLine.Command;
 

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.checker.Conclusion;
-import io.raftkv.jepsen.node.NodeWorkloads;
+import io.raftkv.jepsen.node.internal.NodeWorkloads;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

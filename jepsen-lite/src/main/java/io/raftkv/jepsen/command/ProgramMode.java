@@ -3,9 +3,9 @@ package io.raftkv.jepsen.command;
 import io.raftkv.jepsen.campaign.Campaign;
 import io.raftkv.jepsen.campaign.Coverage;
 import io.raftkv.jepsen.checker.Conclusion;
-import io.raftkv.jepsen.node.NodeDraw;
-import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.node.internal.NodeTestGenerator;
+import io.raftkv.jepsen.node.internal.NodeWorkloads;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
@@ -35,7 +35,7 @@ record ProgramMode(RunCommand run, NodeProgram program) implements Mode {
             return run.runEach(
                     program.commandText(), first, (plan, progress) -> SavedRuns.worldOf(plan, run.err()::println));
         }
-        var draw = new NodeDraw(first, run.flags.drawnParts());
+        var draw = new NodeTestGenerator(first, run.flags.drawnParts());
         Campaign campaign =
                 run.searchOf(program.commandText(), first.seed(), run.within, Coverage.ofRandom(draw.kinds()));
         return campaign.search(

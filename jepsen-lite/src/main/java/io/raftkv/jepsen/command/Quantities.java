@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.common.command.Sizes;
 import io.raftkv.common.FlagDuration;
+import io.raftkv.common.command.Sizes;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import picocli.CommandLine.TypeConversionException;

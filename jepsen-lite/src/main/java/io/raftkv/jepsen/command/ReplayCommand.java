@@ -2,9 +2,9 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.campaign.Outcome;
 import io.raftkv.jepsen.report.ReplayableWorld;
-import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.internal.Runner;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -2,10 +2,10 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.report.ReplayableWorld;
-import io.raftkv.jepsen.run.Extension;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.RunFile;
 import io.raftkv.jepsen.run.SavedRun;
+import io.raftkv.jepsen.run.internal.Extension;
+import io.raftkv.jepsen.run.internal.RunFile;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import io.raftkv.jepsen.campaign.Outcome;
 import io.raftkv.jepsen.campaign.ReplayShrinking;
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.report.ReplayableWorld;
-import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.internal.Runner;
 import io.raftkv.jepsen.shrink.Shrunk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class ShrinkCommand extends Subcommand {
         SavedRun saved = SavedRuns.read(file, command());
         ReplayableWorld world = SavedRuns.worldOf(saved.plan(), line -> {});
         TestResult failed = Runner.run(world);
-        if (world.retelling() instanceof NodeResult programs) {
+        if (world.runTrace() instanceof NodeResult programs) {
             out().println("timing: " + programs.timing());
         }
         if (!failed.isViolated()) {

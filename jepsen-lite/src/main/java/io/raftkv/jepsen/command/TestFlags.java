@@ -2,11 +2,11 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.history.TextFile;
 import io.raftkv.jepsen.nemesis.Schedule;
-import io.raftkv.jepsen.node.NodeDraw;
+import io.raftkv.jepsen.node.internal.NodeTestGenerator;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.system.SystemDescription;
+import io.raftkv.jepsen.system.internal.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -249,8 +249,8 @@ final class TestFlags {
     }
 
     /** What a search may draw for a program, because no flag sets it. */
-    Set<NodeDraw.Part> drawnParts() {
-        return Stream.of(NodeDraw.Part.values())
+    Set<NodeTestGenerator.Part> drawnParts() {
+        return Stream.of(NodeTestGenerator.Part.values())
                 .filter(part -> !switch (part) {
                     case FAULTS -> isGiven("--nemesis");
                     case NODES -> isGiven("--nodes");

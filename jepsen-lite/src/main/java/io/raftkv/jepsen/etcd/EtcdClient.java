@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.etcd;
 
 import io.raftkv.jepsen.history.EventType;
-import io.raftkv.jepsen.run.ClientProcess;
+import io.raftkv.jepsen.run.internal.ClientProcess;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workload;

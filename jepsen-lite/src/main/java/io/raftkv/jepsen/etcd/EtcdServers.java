@@ -18,7 +18,7 @@ import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.Program;
-import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.process.internal.ServerTraces;
 import io.raftkv.jepsen.real.ProcessTable;
 import io.raftkv.jepsen.real.ServerProcesses;
 import io.raftkv.server.config.MemberFlags;

@@ -14,7 +14,7 @@ import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.net.NamespaceNetwork;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.net.ProxyNetwork;
-import io.raftkv.jepsen.node.NodeWorkloads;
+import io.raftkv.jepsen.node.internal.NodeWorkloads;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.FaketimeClocks;
 import io.raftkv.jepsen.os.LoopDisks;
@@ -24,24 +24,24 @@ import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.Program;
-import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.process.internal.ServerTraces;
 import io.raftkv.jepsen.real.RunContext;
 import io.raftkv.jepsen.real.RunTimer;
 import io.raftkv.jepsen.real.ServerProcesses;
 import io.raftkv.jepsen.real.Target;
 import io.raftkv.jepsen.real.TargetFaults;
-import io.raftkv.jepsen.run.ClientProcess;
-import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.Operations;
-import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.ClientProcess;
+import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.jepsen.workload.Attempt;
-import io.raftkv.jepsen.workload.GrpcStore;
-import io.raftkv.jepsen.workload.JsonStore;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workload;
 import io.raftkv.jepsen.workload.Workloads;
+import io.raftkv.jepsen.workload.internal.GrpcStore;
+import io.raftkv.jepsen.workload.internal.JsonStore;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
 import java.net.URI;
@@ -328,7 +328,7 @@ public final class EtcdTarget implements Target {
                 new ClientProcess(recorder, spec.clients(), Operations.processesPerRound(spec.clients())),
                 new SplittableRandom(spec.seed()),
                 servers.ids().stream().map(servers::place).toList());
-        demonstrateUnluckyKinds(reader);
+        retryUnsuccessfulOperations(reader);
         for (Attempt read : workload.finalReads()) {
             if (!recovery.await(() -> reader.attempt(read) == EventType.OK)) {
                 return unanswered(read);
@@ -344,8 +344,8 @@ public final class EtcdTarget implements Target {
         return service instanceof Verdict.Valid ? recovered : service;
     }
 
-    /** On a busy machine, every write may have timed out under the faults. So a kind of request gets its chance at quiet servers. */
-    private void demonstrateUnluckyKinds(EtcdClient client) {
+    /** After the faults, retries each type of operation that never succeeded: on a busy machine, every write may have timed out. */
+    private void retryUnsuccessfulOperations(EtcdClient client) {
         BooleanSupplier isUnlucky = () ->
                 workload.data().isPresent() && !(NodeWorkloads.everyKindServed(history()) instanceof Verdict.Valid);
         for (int round = 0; round < QUIET_ROUNDS && isUnlucky.getAsBoolean(); round++) {

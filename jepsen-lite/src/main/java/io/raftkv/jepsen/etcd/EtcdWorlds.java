@@ -3,14 +3,14 @@ package io.raftkv.jepsen.etcd;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
 import io.raftkv.jepsen.real.RealRun;
 import io.raftkv.jepsen.real.RunContext;
-import io.raftkv.jepsen.run.Extension;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.Extension;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -46,7 +46,7 @@ public final class EtcdWorlds implements ProcessWorld.Provider {
         try {
             return Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
                     .map(Nemesis::name)
-                    .filter(name -> !ProcessDraw.MOUNTING.contains(name))
+                    .filter(name -> !ProcessTestGenerator.MOUNTING.contains(name))
                     .filter(name ->
                             run.whyImpossible(any.nemesis(name).schedule()).isEmpty())
                     .toList();

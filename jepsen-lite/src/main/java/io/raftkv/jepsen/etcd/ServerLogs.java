@@ -2,7 +2,7 @@ package io.raftkv.jepsen.etcd;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.os.ServerLocation;
-import io.raftkv.jepsen.run.Accidents;
+import io.raftkv.jepsen.run.internal.Accidents;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

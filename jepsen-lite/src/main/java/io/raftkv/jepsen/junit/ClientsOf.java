@@ -1,10 +1,10 @@
 package io.raftkv.jepsen.junit;
 
-import io.raftkv.jepsen.replay.Answers;
-import io.raftkv.jepsen.replay.SequentialState;
-import io.raftkv.jepsen.replay.Subject;
-import io.raftkv.jepsen.sim.Hooks;
-import io.raftkv.jepsen.sim.SimulatedRun;
+import io.raftkv.jepsen.determinism.Answers;
+import io.raftkv.jepsen.determinism.SequentialState;
+import io.raftkv.jepsen.determinism.Subject;
+import io.raftkv.jepsen.sim.internal.Hooks;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.jepsen.workload.Commands;
 import io.raftkv.raft.node.RaftListener;

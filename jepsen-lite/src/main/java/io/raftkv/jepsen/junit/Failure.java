@@ -4,9 +4,9 @@ import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.report.Finding;
 import io.raftkv.jepsen.report.MessageDiagram;
 import io.raftkv.jepsen.report.ReportInput;
-import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
-import io.raftkv.jepsen.report.ServerRecording;
+import io.raftkv.jepsen.report.RunTrace;
+import io.raftkv.jepsen.report.internal.ServerRecording;
 import io.raftkv.jepsen.workload.KeyVersions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class Failure {
 
     private final ClusterTest settings;
     private final long seed;
-    private final Function<Variant, Retelling> retellings;
+    private final Function<Variant, RunTrace> runTraces;
     private final String className;
     private final String methodName;
     private final Path directory;
@@ -32,10 +32,10 @@ final class Failure {
     /**
      * Creates the description for one seed.
      *
-     * @param retellings returns the messages between the servers in a variant of the test
+     * @param runTraces returns the messages between the servers in a variant of the test
      */
-    Failure(ClusterTest settings, long seed, ExtensionContext context, Function<Variant, Retelling> retellings) {
-        this.retellings = retellings;
+    Failure(ClusterTest settings, long seed, ExtensionContext context, Function<Variant, RunTrace> runTraces) {
+        this.runTraces = runTraces;
         this.settings = settings;
         this.seed = seed;
         String name = context.getRequiredTestClass().getName();
@@ -106,7 +106,7 @@ final class Failure {
 
     private ReportInput input(Judgement judgement, String suffix) {
         String title = className + "." + methodName + ", seed " + seed + suffix;
-        Retelling retelling = retellings.apply(judgement.variant());
+        RunTrace runTrace = runTraces.apply(judgement.variant());
         return new ReportInput(
                 title,
                 judgement.findings().stream().map(Finding::of).toList(),
@@ -114,8 +114,8 @@ final class Failure {
                 again(),
                 Map.of(),
                 judgement.history(),
-                MessageDiagram.of(judgement.findings(), judgement.history(), retelling),
-                ServerRecording.of(title, judgement.findings(), judgement.history(), retelling),
+                MessageDiagram.of(judgement.findings(), judgement.history(), runTrace),
+                ServerRecording.of(title, judgement.findings(), judgement.history(), runTrace),
                 Map.of(),
                 KeyVersions.NONE);
     }

@@ -3,7 +3,7 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
-import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.process.internal.ServerTraces;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;

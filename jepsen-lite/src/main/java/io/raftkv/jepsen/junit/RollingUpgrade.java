@@ -1,12 +1,12 @@
 package io.raftkv.jepsen.junit;
 
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.sim.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
+import io.raftkv.raft.internal.node.StateRunner;
+import io.raftkv.raft.internal.node.VersionSwitch;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
-import io.raftkv.raft.node.VersionSwitch;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedCluster.StateMachines;
 import io.raftkv.raft.storage.Disk;

@@ -3,10 +3,10 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
-import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.TestResult.Finding;
-import io.raftkv.jepsen.sim.RepeatedRun;
-import io.raftkv.jepsen.sim.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.RepeatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
 import io.raftkv.raft.sim.Trace;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -78,12 +78,12 @@ final class SeedInvocation implements TestTemplateInvocationContext, ParameterRe
                             judgement,
                             variant -> again(method, variant, SimulatedRun.usualTrace()))
                     .find();
-            throw new Failure(settings, test.seed(), context, variant -> retelling(method, variant))
+            throw new Failure(settings, test.seed(), context, variant -> runTrace(method, variant))
                     .of(judgement, smallest, thrown);
         }
     }
 
-    private Retelling retelling(ReflectiveInvocationContext<Method> method, Variant variant) {
+    private RunTrace runTrace(ReflectiveInvocationContext<Method> method, Variant variant) {
         return new RepeatedRun(trace -> {
             var unused = again(method, variant, trace);
         });

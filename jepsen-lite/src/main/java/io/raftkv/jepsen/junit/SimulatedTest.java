@@ -1,13 +1,13 @@
 package io.raftkv.jepsen.junit;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.determinism.Subject;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
-import io.raftkv.jepsen.replay.Subject;
-import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.TestResult.Finding;
-import io.raftkv.jepsen.sim.Hooks;
-import io.raftkv.jepsen.sim.SimulatedRun;
+import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.sim.internal.Hooks;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StoredStateMachine;

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.junit;
 
 import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
 import io.raftkv.jepsen.workload.Workload;
 import io.raftkv.jepsen.workload.Workloads;
 

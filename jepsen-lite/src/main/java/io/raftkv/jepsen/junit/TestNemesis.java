@@ -5,7 +5,7 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
-import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.raft.sim.Fault;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.TestResult.Finding;
-import io.raftkv.jepsen.shrink.Fewer;
+import io.raftkv.jepsen.shrink.internal.Fewer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -1,8 +1,12 @@
 package io.raftkv.jepsen.nemesis;
 
-import io.raftkv.jepsen.nemesis.NemesisKind.Family;
-import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
-import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
+import io.raftkv.jepsen.nemesis.internal.FlappingPrimaries;
+import io.raftkv.jepsen.nemesis.internal.KeyspaceNemeses;
+import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Family;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Mode;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Trait;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,9 @@
 package io.raftkv.jepsen.nemesis;
 
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.internal.FaultTraits;
+import io.raftkv.jepsen.nemesis.internal.Learner;
+import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultSchedule;
@@ -56,8 +60,13 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
         this(at, Moment.AT_ONCE, nemesis, phase, fault);
     }
 
-    /** The fault of an action. {@link Fault} is sealed and belongs to the simulation, so an operator's step there carries the target. */
-    static Fault actionAt(Target target) {
+    /**
+     * The fault of an action. {@link Fault} is sealed and belongs to the simulation, so an operator's step there carries the target.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Fault actionAt(Target target) {
         return new Fault.Rebuild(target);
     }
 

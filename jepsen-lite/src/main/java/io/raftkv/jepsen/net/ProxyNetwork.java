@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.net;
 
-import java.time.Duration;
 import io.raftkv.jepsen.os.ServerLocation;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.Program;
@@ -16,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

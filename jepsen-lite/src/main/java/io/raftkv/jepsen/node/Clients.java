@@ -1,17 +1,24 @@
 package io.raftkv.jepsen.node;
 
-import static io.raftkv.jepsen.node.NodeWorkload.FINAL_TRIES;
+import static io.raftkv.jepsen.node.internal.NodeWorkload.FINAL_TRIES;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
-import io.raftkv.jepsen.run.ClientProcess;
+import io.raftkv.jepsen.node.internal.Body;
+import io.raftkv.jepsen.node.internal.EventQueue;
+import io.raftkv.jepsen.node.internal.Node;
+import io.raftkv.jepsen.node.internal.NodeMessage;
+import io.raftkv.jepsen.node.internal.NodeRequest;
+import io.raftkv.jepsen.node.internal.NodeWorkload;
+import io.raftkv.jepsen.node.internal.ProtocolViolation;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.ClientProcess;
+import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.jepsen.workload.Attempt;
-import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.history.PlainJson;
+import io.raftkv.jepsen.node.internal.Body;
+import io.raftkv.jepsen.node.internal.NodeMessage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.node.internal.Node;
+import io.raftkv.jepsen.node.internal.ProtocolViolation;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;

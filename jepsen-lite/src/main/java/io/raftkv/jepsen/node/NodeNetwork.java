@@ -1,6 +1,11 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.history.PlainJson;
+import io.raftkv.jepsen.node.internal.EventQueue;
+import io.raftkv.jepsen.node.internal.Node;
+import io.raftkv.jepsen.node.internal.NodeFaults;
+import io.raftkv.jepsen.node.internal.NodeMessage;
+import io.raftkv.jepsen.node.internal.ProtocolViolation;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.run.Latency;
 import io.raftkv.jepsen.run.TestSpec;

@@ -3,9 +3,15 @@ package io.raftkv.jepsen.node;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.History;
-import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.node.internal.EventQueue;
+import io.raftkv.jepsen.node.internal.Node;
+import io.raftkv.jepsen.node.internal.NodeRequest;
+import io.raftkv.jepsen.node.internal.NodeWorkload;
+import io.raftkv.jepsen.node.internal.ReadBack;
+import io.raftkv.jepsen.node.internal.RequestKinds;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Recorder;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -125,8 +131,8 @@ record NodeRecovery(
                 : new Verdict.Unknown("no node has ever accepted a write, so writes were not tested" + outcome);
     }
 
-    /** Gives the kinds of requests that have not succeeded yet a chance at quiet nodes. Sets must not grow after their final reads. */
-    void demonstrateUnluckyKinds(List<Node> serving) {
+    /** After the faults, retries each type of operation that never succeeded. Sets must not grow after their final reads. */
+    void retryUnsuccessfulOperations(List<Node> serving) {
         if (workload.converges()) {
             return;
         }

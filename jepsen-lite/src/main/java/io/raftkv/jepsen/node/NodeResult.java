@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.report.MessageRow;
-import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.TestResult;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +22,7 @@ public record NodeResult(
         List<MessageRow> messages,
         List<String> names,
         Map<String, String> logs)
-        implements Retelling {
+        implements RunTrace {
 
     /** The messages as text, each with the time at which it arrived or was lost. */
     public List<String> messageLines() {

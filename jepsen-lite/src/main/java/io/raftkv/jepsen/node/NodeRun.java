@@ -4,15 +4,24 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.node.internal.Body;
+import io.raftkv.jepsen.node.internal.EventQueue;
+import io.raftkv.jepsen.node.internal.Node;
+import io.raftkv.jepsen.node.internal.NodeFaults;
+import io.raftkv.jepsen.node.internal.NodeMessage;
+import io.raftkv.jepsen.node.internal.NodeWorkload;
+import io.raftkv.jepsen.node.internal.NodeWorkloads;
+import io.raftkv.jepsen.node.internal.ProtocolViolation;
+import io.raftkv.jepsen.node.internal.RequestKinds;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.ReplayableWorld;
-import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.raft.sim.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -187,7 +196,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         reads.data().finding(recovery.limit()).ifPresent(findings::add);
         withLimit = verdict -> reads.data().withLimit(verdict, recovery.limit());
         if (reads.data().isGood()) {
-            recovery.demonstrateUnluckyKinds(reads.answered());
+            recovery.retryUnsuccessfulOperations(reads.answered());
         }
         messagesOfOperations = network.betweenServers();
         Verdict verdict = recovery.ofWrites(reads.verdict());
@@ -258,7 +267,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     }
 
     @Override
-    public NodeResult retelling() {
+    public NodeResult runTrace() {
         var result = new TestResult(plan.spec(), plan.schedule(), history(), found);
         var names = LongStream.rangeClosed(1, nodes.size() + 2L)
                 .mapToObj(network::nameOf)

@@ -2,15 +2,17 @@ package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
-import io.raftkv.jepsen.nemesis.NemesisCatalog;
-import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Mode;
+import io.raftkv.jepsen.node.internal.NodeFaults;
+import io.raftkv.jepsen.node.internal.NodeWorkloads;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.Runner;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -89,7 +91,7 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
     public NodeResult run(Plan plan, BooleanSupplier isSearchOver) {
         var run = new NodeRun(plan, programOf(plan.spec()), this, isSearchOver);
         var unused = Runner.run(run); // the trace includes it
-        return run.retelling();
+        return run.runTrace();
     }
 
     /** The world for one such run, which holds a directory until it has been run. */

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.os;
 
 import io.raftkv.common.ProgressDeadline;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.internal.ProcessTrial;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;

@@ -1,9 +1,8 @@
 package io.raftkv.jepsen.os;
 
-import io.raftkv.common.Internal;
 import io.raftkv.common.Uninterrupted;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.process.internal.ServerTraces;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * The temporary files of one run, and the clean-up after it, in reverse order and also if the user interrupts the run. Any thread
  * may call it.
  */
-@Internal
 public final class TempDirectory implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TempDirectory.class);

@@ -2,19 +2,24 @@ package io.raftkv.jepsen.process;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Runner;
-import io.raftkv.jepsen.run.Services;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.run.internal.Runner;
+import io.raftkv.jepsen.run.internal.Services;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Runs tests with servers as processes, in real time. */
 public final class ProcessWorld {
 
-    /** The implementation. It uses the types of this package, so it is loaded as a service and not imported. */
+    /**
+     * The implementation. It uses the types of this package, so it is loaded as a service and not imported.
+     *
+     * @hidden
+     */
     @Internal
     public interface Provider {
         /** See {@link ProcessWorld#of}. */
@@ -26,7 +31,9 @@ public final class ProcessWorld {
 
     private ProcessWorld() {}
 
-    static Provider provider() {
+    /** @hidden */
+    @Internal
+    public static Provider provider() {
         return Services.load(Provider.class);
     }
 
@@ -47,7 +54,7 @@ public final class ProcessWorld {
      * @param onlyLogsOfViolation whether any other result leaves the directory for logs as it is
      */
     public static World of(Plan plan, ProcessOptions options, Consumer<String> progress, boolean onlyLogsOfViolation) {
-        String reason = ProcessDraw.whyImpossible(plan.spec().workload(), options.program());
+        String reason = ProcessTestGenerator.whyImpossible(plan.spec().workload(), options.program());
         if (!reason.isEmpty()) {
             throw new HarnessException(reason);
         }

@@ -1,8 +1,8 @@
 package io.raftkv.jepsen.real;
 
-import io.raftkv.jepsen.nemesis.NemesisCatalog;
-import io.raftkv.jepsen.nemesis.NemesisKind.Family;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Family;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;

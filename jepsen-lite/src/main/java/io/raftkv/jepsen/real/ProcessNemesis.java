@@ -1,12 +1,12 @@
 package io.raftkv.jepsen.real;
 
-import io.raftkv.jepsen.nemesis.FaultTraits;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.internal.FaultTraits;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.os.ClockControl;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.Poll;
-import io.raftkv.jepsen.run.ActiveFaults;
+import io.raftkv.jepsen.run.internal.ActiveFaults;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;

@@ -4,7 +4,7 @@ import io.raftkv.common.ProgressDeadline;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.os.SharedMemory;
 import io.raftkv.jepsen.os.TestedProcess;
-import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.internal.ProcessTrial;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -11,14 +11,14 @@ import io.raftkv.jepsen.os.StaleDirectories;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.report.MessageRow;
-import io.raftkv.jepsen.report.Retelling;
-import io.raftkv.jepsen.run.ClientProcess;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.run.internal.ClientProcess;
+import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.raft.sim.Fault;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** One run with servers as processes, in real time. */
-public final class RealRun implements World, Retelling {
+public final class RealRun implements World, RunTrace {
 
     private static final int MAX_NAMED = 4;
 

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.real;
 
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.raft.sim.Fault;
 import java.time.Duration;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.real;
 
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.os.LoopDisks;
-import io.raftkv.jepsen.run.ActiveFaults;
+import io.raftkv.jepsen.run.internal.ActiveFaults;
 import io.raftkv.raft.sim.Fault;
 import java.util.Map;
 

@@ -1,7 +1,10 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.report.internal.ValueText;
+import io.raftkv.jepsen.report.internal.ViolationTime;
 import io.raftkv.jepsen.run.TestResult;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,22 +37,22 @@ public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction
 
     /** A diagram of this project's servers. */
     public MessageDiagram(List<MessageRow> rows, String caption) {
-        this(rows, caption, Retelling.NONE::nameOf);
+        this(rows, caption, RunTrace.NONE::nameOf);
     }
 
     /**
      * The diagram of a run that broke a promise. For any other run it is {@link #NONE}, and the messages are not
      * requested.
      */
-    public static MessageDiagram of(List<TestResult.Finding> findings, History history, Retelling retelling) {
+    public static MessageDiagram of(List<TestResult.Finding> findings, History history, RunTrace runTrace) {
         if (findings.stream().noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid)) {
             return NONE;
         }
         var violation = ViolationTime.of(findings, history);
-        List<MessageRow> rows = retelling.rows(violation.from(), violation.to());
+        List<MessageRow> rows = runTrace.rows(violation.from(), violation.to());
         return rows.isEmpty()
                 ? NONE
-                : new MessageDiagram(selected(rows, violation), violation.text(), retelling::nameOf);
+                : new MessageDiagram(selected(rows, violation), violation.text(), runTrace::nameOf);
     }
 
     /** Chooses notable rows before ordinary ones, and near ones before distant ones. */
@@ -100,8 +103,13 @@ public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction
         return rows.isEmpty();
     }
 
-    /** The ids of the servers in the diagram, in ascending order. */
-    List<Long> servers() {
+    /**
+     * The ids of the servers in the diagram, in ascending order.
+     *
+     * @hidden
+     */
+    @Internal
+    public List<Long> servers() {
         return rows.stream()
                 .flatMap(row -> switch (row) {
                     case MessageRow.Arrow arrow -> List.of(arrow.from(), arrow.to()).stream();
@@ -114,16 +122,25 @@ public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction
                 .toList();
     }
 
-    /** The same content as text, with a line for each row. */
-    List<String> lines() {
+    /**
+     * The same content as text, with a line for each row.
+     *
+     * @hidden
+     */
+    @Internal
+    public List<String> lines() {
         return rows.stream().map(row -> time(row) + "  " + text(row)).toList();
     }
 
-    static String time(MessageRow row) {
+    /** @hidden */
+    @Internal
+    public static String time(MessageRow row) {
         return String.format(Locale.ROOT, "%.6f s", row.time() / 1e9);
     }
 
-    String text(MessageRow row) {
+    /** @hidden */
+    @Internal
+    public String text(MessageRow row) {
         return row instanceof MessageRow.Arrow arrow
                 ? names.apply(arrow.from()) + (arrow.isLost() ? " ✗ " : " → ") + names.apply(arrow.to()) + "  "
                         + arrow.text() + (arrow.isLost() ? " (" + arrow.loss() + ")" : "")

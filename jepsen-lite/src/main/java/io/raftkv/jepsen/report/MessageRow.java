@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.common.Internal;
+
 /** One event between servers, with its own row in the drawing. Times are nanoseconds since the start of the run. */
 public sealed interface MessageRow {
 
@@ -42,7 +44,9 @@ public sealed interface MessageRow {
      */
     record Arrow(long time, long from, long to, String text, String loss, Weight weight) implements MessageRow {
 
-        boolean isLost() {
+        /** @hidden */
+        @Internal
+        public boolean isLost() {
             return !loss.isEmpty();
         }
     }

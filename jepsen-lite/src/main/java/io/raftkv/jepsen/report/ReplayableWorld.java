@@ -7,7 +7,7 @@ import java.util.List;
 public interface ReplayableWorld extends World {
 
     /** What the servers did. */
-    Retelling retelling();
+    RunTrace runTrace();
 
     /** Why another run of the same plan may have another history. */
     String whyHistoriesDiffer();

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.report;
 
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.report.internal.ServerRecording;
 import io.raftkv.jepsen.workload.KeyVersions;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,10 +2,13 @@ package io.raftkv.jepsen.report;
 
 import io.raftkv.jepsen.history.HistoryFormat;
 import io.raftkv.jepsen.nemesis.Schedule;
-import io.raftkv.jepsen.run.RunFile;
+import io.raftkv.jepsen.report.internal.HtmlReport;
+import io.raftkv.jepsen.report.internal.ServerRecording;
+import io.raftkv.jepsen.report.internal.StoreViolation;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.RunFile;
 import io.raftkv.jepsen.workload.KeyVersions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,14 +33,14 @@ public final class RunDirectory {
      * @param saved the run
      * @param result its result
      * @param again the command that repeats the run
-     * @param retelling returns what the servers did; called only for a violation
+     * @param runTrace returns what the servers did; called only for a violation
      * @param directory for the files; created if it does not exist
      * @return the page
      * @throws IOException if a file cannot be written
      */
-    public static Path write(SavedRun saved, TestResult result, String again, Retelling retelling, Path directory)
+    public static Path write(SavedRun saved, TestResult result, String again, RunTrace runTrace, Path directory)
             throws IOException {
-        return write(saved, result, again, retelling, Map.of(), directory);
+        return write(saved, result, again, runTrace, Map.of(), directory);
     }
 
     /** The same with more rows for the page's table of the configuration. */
@@ -45,14 +48,14 @@ public final class RunDirectory {
             SavedRun saved,
             TestResult result,
             String again,
-            Retelling retelling,
+            RunTrace runTrace,
             Map<String, String> facts,
             Path directory)
             throws IOException {
         Files.createDirectories(directory);
         RunFile.write(saved, directory.resolve(RUN_FILE));
         return write(
-                inputOf(saved, result, again, retelling, facts, directory.resolve(RUN_FILE)),
+                inputOf(saved, result, again, runTrace, facts, directory.resolve(RUN_FILE)),
                 result.schedule(),
                 directory);
     }
@@ -74,12 +77,7 @@ public final class RunDirectory {
     }
 
     private static ReportInput inputOf(
-            SavedRun saved,
-            TestResult result,
-            String again,
-            Retelling retelling,
-            Map<String, String> facts,
-            Path file) {
+            SavedRun saved, TestResult result, String again, RunTrace runTrace, Map<String, String> facts, Path file) {
         Map<String, String> configuration = configuration(saved);
         configuration.putAll(facts);
         var program = result.spec().program();
@@ -88,7 +86,7 @@ public final class RunDirectory {
                         : "")
                 + result.spec().workload()
                 + (result.spec().sequence().isEmpty() ? " under " + saved.plan().faults() : "");
-        KeyVersions versions = StoreViolation.versions(result.findings(), result.history(), retelling);
+        KeyVersions versions = StoreViolation.versions(result.findings(), result.history(), runTrace);
         return new ReportInput(
                 title,
                 result.findings().stream().map(Finding::of).toList(),
@@ -97,10 +95,10 @@ public final class RunDirectory {
                 furtherCommands(saved, result, again, file),
                 result.history(),
                 versions.isEmpty()
-                        ? MessageDiagram.of(result.findings(), result.history(), retelling)
+                        ? MessageDiagram.of(result.findings(), result.history(), runTrace)
                         : MessageDiagram.NONE,
-                ServerRecording.of(title, result.findings(), result.history(), retelling),
-                retelling.logs(),
+                ServerRecording.of(title, result.findings(), result.history(), runTrace),
+                runTrace.logs(),
                 versions);
     }
 

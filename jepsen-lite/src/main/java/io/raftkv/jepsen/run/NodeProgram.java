@@ -1,7 +1,10 @@
 package io.raftkv.jepsen.run;
 
 import com.google.gson.JsonObject;
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;
+import io.raftkv.jepsen.run.internal.JsonFields;
+import io.raftkv.jepsen.run.internal.RunFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -221,8 +224,13 @@ public record NodeProgram(
         return settings;
     }
 
-    /** Its part of a {@link RunFile}. */
-    JsonObject toJson() {
+    /**
+     * Its part of a {@link RunFile}.
+     *
+     * @hidden
+     */
+    @Internal
+    public JsonObject toJson() {
         var object = new JsonObject();
         object.addProperty("command", commandText());
         object.addProperty("in-memory", "" + isInMemory);
@@ -233,7 +241,9 @@ public record NodeProgram(
         return object;
     }
 
-    static NodeProgram fromJson(JsonFields fields) {
+    /** @hidden */
+    @Internal
+    public static NodeProgram fromJson(JsonFields fields) {
         return new NodeProgram(
                 words(fields.text("command")),
                 Boolean.parseBoolean(fields.text("in-memory")),

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import java.util.Collection;
@@ -52,8 +53,10 @@ public sealed interface Operations {
          * Parses the text that {@link #toString} returns.
          *
          * @throws IllegalArgumentException if the text is malformed; the message describes the format
+         * @hidden
          */
-        static Start parse(String text) {
+        @Internal
+        public static Start parse(String text) {
             if (!text.matches("\\d{1,18}" + CLIENT + "\\d{1,9}")) {
                 throw new IllegalArgumentException(
                         "'" + text + "' must be a time and a client, such as 3481516123ns client 0");

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.run;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.HistoryFormat;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.internal.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

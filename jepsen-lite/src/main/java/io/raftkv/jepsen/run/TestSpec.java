@@ -1,16 +1,17 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import io.raftkv.common.ShellWords;
-import io.raftkv.jepsen.nemesis.FaultAim;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
-import io.raftkv.jepsen.nemesis.NemesisCatalog;
-import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
-import io.raftkv.jepsen.nemesis.SystemNemeses;
-import io.raftkv.jepsen.workload.KeyspacesWorkload;
+import io.raftkv.jepsen.nemesis.internal.FaultAim;
+import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Trait;
+import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.workload.Workloads;
+import io.raftkv.jepsen.workload.internal.KeyspacesWorkload;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;
 import io.raftkv.raft.sim.Target;
@@ -65,8 +66,13 @@ public record TestSpec(
     /** Drawn faults follow each other up to this many times faster than usual. */
     private static final int FASTEST = 5;
 
-    /** The time for adding the keyspaces. Without it, fast faults may keep them from ever serving. */
-    static final Duration SETUP_OF_KEYSPACES = Duration.ofSeconds(3);
+    /**
+     * The time for adding the keyspaces. Without it, fast faults may keep them from ever serving.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final Duration SETUP_OF_KEYSPACES = Duration.ofSeconds(3);
 
     /** One in so many drawn tests of keyspaces adds them during the faults all the same. */
     private static final int TESTS_PER_DISTURBED_SETUP = 8;

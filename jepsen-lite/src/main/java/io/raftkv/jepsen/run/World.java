@@ -3,6 +3,9 @@ package io.raftkv.jepsen.run;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.internal.ActiveFaults;
+import io.raftkv.jepsen.run.internal.ClientProcess;
+import io.raftkv.jepsen.run.internal.Runner;
 import java.util.List;
 import java.util.Map;
 

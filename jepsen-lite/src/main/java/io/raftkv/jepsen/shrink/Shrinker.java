@@ -5,6 +5,7 @@ import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.shrink.internal.Fewer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

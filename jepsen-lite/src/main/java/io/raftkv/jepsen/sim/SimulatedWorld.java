@@ -4,20 +4,25 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.report.ReplayableWorld;
-import io.raftkv.jepsen.report.Retelling;
-import io.raftkv.jepsen.run.Examination;
-import io.raftkv.jepsen.run.Extension;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Extension;
+import io.raftkv.jepsen.run.internal.Runner;
+import io.raftkv.jepsen.sim.internal.RepeatedRun;
+import io.raftkv.jepsen.sim.internal.RunSettings;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedServers;
+import io.raftkv.jepsen.sim.internal.SimulatedStage;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.KeyVersions;
-import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workloads;
+import io.raftkv.jepsen.workload.internal.KeyspacesWorkload;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.sim.Simulation;
@@ -87,7 +92,7 @@ public final class SimulatedWorld {
     }
 
     /** Returns what the servers did during a plan, by running it again. */
-    public static Retelling retelling(Plan plan, Build build) {
+    public static RunTrace runTrace(Plan plan, Build build) {
         return new RepeatedRun(
                 trace -> {
                     var unused = Runner.run(new OneRun(plan, build, trace));
@@ -181,8 +186,8 @@ public final class SimulatedWorld {
         }
 
         @Override
-        public Retelling retelling() {
-            return SimulatedWorld.retelling(plan, build);
+        public RunTrace runTrace() {
+            return SimulatedWorld.runTrace(plan, build);
         }
 
         @Override

@@ -1,5 +1,5 @@
 /**
- * A system under test that a YAML file describes. {@link io.raftkv.jepsen.system.SystemFile} reads the file, and a
+ * A system under test that a YAML file describes. {@link io.raftkv.jepsen.system.internal.SystemFile} reads the file, and a
  * {@link io.raftkv.jepsen.system.SystemClient} performs the operations. {@code SystemTarget} starts the servers.
  */
 @NullMarked

@@ -4,6 +4,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.raftkv.jepsen.history.HistoryFormatException;
+import io.raftkv.jepsen.trace.internal.FileLine;
+import io.raftkv.jepsen.trace.internal.TracedLog;
+import io.raftkv.jepsen.trace.internal.TracedState;
 import java.util.List;
 import java.util.stream.Stream;
 

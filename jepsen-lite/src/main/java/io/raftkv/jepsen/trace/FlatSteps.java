@@ -2,6 +2,9 @@ package io.raftkv.jepsen.trace;
 
 import com.google.gson.JsonObject;
 import io.raftkv.jepsen.history.HistoryFormatException;
+import io.raftkv.jepsen.trace.internal.FileLine;
+import io.raftkv.jepsen.trace.internal.TracedLog;
+import io.raftkv.jepsen.trace.internal.TracedState;
 import java.util.ArrayList;
 import java.util.List;
 

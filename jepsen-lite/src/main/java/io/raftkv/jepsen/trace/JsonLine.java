@@ -9,6 +9,8 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.raftkv.jepsen.history.HistoryFormatException;
+import io.raftkv.jepsen.trace.internal.FileLine;
+import io.raftkv.jepsen.trace.internal.Quotes;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;

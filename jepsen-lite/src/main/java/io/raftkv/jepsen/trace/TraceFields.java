@@ -6,6 +6,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.raftkv.jepsen.history.HistoryFormatException;
+import io.raftkv.jepsen.trace.internal.FileLine;
+import io.raftkv.jepsen.trace.internal.Quotes;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.trace;
 
+import io.raftkv.jepsen.trace.internal.TracedState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

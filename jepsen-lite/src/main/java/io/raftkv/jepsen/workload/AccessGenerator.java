@@ -28,6 +28,7 @@ import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.UnlockRequest;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.Needs;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import io.raftkv.server.kv.SessionTicket;
 import java.util.List;
 import java.util.Map;

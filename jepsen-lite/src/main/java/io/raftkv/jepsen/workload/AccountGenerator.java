@@ -25,6 +25,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserListRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.raftkv.jepsen.model.Accounts;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -8,6 +8,8 @@ import io.raftkv.jepsen.checker.AppendChecker;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

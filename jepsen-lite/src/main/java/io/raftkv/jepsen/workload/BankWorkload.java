@@ -7,6 +7,8 @@ import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.jepsen.checker.BankChecker;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

@@ -5,8 +5,11 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.raftkv.client.Departure;
-import io.raftkv.client.Verdict;
+import io.raftkv.client.internal.Departure;
+import io.raftkv.client.internal.Verdict;
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
+import io.raftkv.jepsen.workload.internal.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +45,9 @@ public final class Call<A> {
         this.call = call;
     }
 
-    static <Q, A> Call<A> begin(
+    /** @hidden */
+    @Internal
+    public static <Q, A> Call<A> begin(
             Rpc rpc, MethodDescriptor<Q, A> method, Q request, CallOptions options, Duration pause) {
         var departure = new Departure();
         ClientCall<Q, A> sent = rpc.channel().newCall(method, options.withStreamTracerFactory(departure));
@@ -86,8 +91,13 @@ public final class Call<A> {
         return until(response -> true);
     }
 
-    /** All responses, when the server has ended the call without an error. */
-    CompletableFuture<List<A>> all() {
+    /**
+     * All responses, when the server has ended the call without an error.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<List<A>> all() {
         return end.thenCompose(failure -> isComplete
                 ? CompletableFuture.completedFuture(List.copyOf(responses))
                 : CompletableFuture.failedFuture(failure));

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  *
  * @param <R> the answer of the state machine
  */
-public interface Commands<R> extends Behaviour<Command<R>> {
+public interface Commands<R> extends Generator<Command<R>> {
 
     /** The next command of a client. */
     @Override

@@ -15,6 +15,8 @@ import io.raftkv.jepsen.checker.ElectionChecker;
 import io.raftkv.jepsen.checker.HandoverChecker;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.UnknownOutcomeException;
 import io.raftkv.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.ArrayList;

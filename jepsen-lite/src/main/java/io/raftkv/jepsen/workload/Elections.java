@@ -11,6 +11,8 @@ import io.raftkv.client.proto.v3electionpb.ProclaimResponse;
 import io.raftkv.client.proto.v3electionpb.ResignRequest;
 import io.raftkv.client.proto.v3electionpb.ResignResponse;
 import io.raftkv.jepsen.checker.HandoverChecker;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

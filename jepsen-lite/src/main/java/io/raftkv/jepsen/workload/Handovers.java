@@ -7,6 +7,8 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
 import io.raftkv.jepsen.checker.HandoverChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest.SortTarget;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.jepsen.model.EtcdMessage;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

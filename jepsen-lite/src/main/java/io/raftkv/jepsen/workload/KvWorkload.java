@@ -9,6 +9,8 @@ import io.raftkv.jepsen.checker.Limits;
 import io.raftkv.jepsen.checker.LinearizabilityChecker;
 import io.raftkv.jepsen.model.MvccModel;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.CompactedException;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -8,6 +8,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.jepsen.model.EtcdMessage;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -7,6 +7,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.LeaseChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

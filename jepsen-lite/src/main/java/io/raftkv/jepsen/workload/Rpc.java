@@ -7,6 +7,9 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
+import io.raftkv.jepsen.workload.internal.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +54,9 @@ public record Rpc(
                 : call.first().whenComplete((response, failure) -> call.cancel());
     }
 
-    CallOptions untilTimeout() {
+    /** @hidden */
+    @Internal
+    public CallOptions untilTimeout() {
         return CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 

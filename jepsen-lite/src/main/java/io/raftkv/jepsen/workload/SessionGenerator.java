@@ -4,6 +4,8 @@ import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import com.google.protobuf.Message;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.server.kv.SessionTicket;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.raftkv.client.KvClient;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.SessionChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.LibraryCalls;
 import io.raftkv.server.kv.SessionTicket;
 import java.util.HashMap;
 import java.util.List;

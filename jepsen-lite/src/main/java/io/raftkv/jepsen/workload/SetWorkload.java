@@ -3,6 +3,7 @@ package io.raftkv.jepsen.workload;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.SetChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

@@ -5,6 +5,8 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.StaleReadChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;

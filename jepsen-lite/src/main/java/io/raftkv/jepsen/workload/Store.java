@@ -28,6 +28,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.server.kv.SessionTicket;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.jepsen.model.EtcdStore;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.raft.node.RaftNode;
 import java.util.Collections;
 import java.util.Map;

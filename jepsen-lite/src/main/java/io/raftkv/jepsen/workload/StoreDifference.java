@@ -4,6 +4,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.jepsen.model.EtcdMessage;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -13,6 +13,7 @@ import io.raftkv.jepsen.checker.StoreChecker;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.EtcdStore;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -7,6 +7,8 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.jepsen.checker.AuthChecker;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.EtcdStore;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of the clients of a key-value store. */
-public interface Workload extends Behaviour<Attempt> {
+public interface Workload extends Generator<Attempt> {
 
     /** Whether the workload runs only in the simulation. */
     default boolean isOnlySimulated() {

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.jepsen.workload.internal.KeyspacesWorkload;
+import io.raftkv.jepsen.workload.internal.RegisterWorkload;
 import java.util.List;
 import java.util.function.Supplier;
 

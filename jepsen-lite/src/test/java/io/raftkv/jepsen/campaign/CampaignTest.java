@@ -10,14 +10,14 @@ import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.ProcessDraw;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
 import io.raftkv.jepsen.report.MessageRow;
-import io.raftkv.jepsen.report.Retelling;
-import io.raftkv.jepsen.run.Draw;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.run.internal.TestGenerator;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -176,7 +176,7 @@ class CampaignTest {
             throw new HarnessException("enough");
         };
 
-        assertThatThrownBy(() -> campaign.search(slow, new Draw(null, null)::test, 1))
+        assertThatThrownBy(() -> campaign.search(slow, new TestGenerator(null, null)::test, 1))
                 .hasMessage("enough");
 
         assertThat(output.toString()).startsWith("11 s of 600 s: no run has ended yet");
@@ -203,7 +203,7 @@ class CampaignTest {
                 report(),
                 clock::get);
         var realRuns = new AtomicInteger();
-        campaign.interleave(ProcessDraw.besideSimulation(null), (plan, progress) -> {
+        campaign.interleave(ProcessTestGenerator.besideSimulation(null), (plan, progress) -> {
             realRuns.incrementAndGet();
             if (throwsError) {
                 throw new HarnessException("no login");
@@ -297,7 +297,7 @@ class CampaignTest {
 
     private record MadeUpWorld(
             Plan plan, int number, History history, List<Finding> found, Predicate<String> takesEffect)
-            implements World, Retelling {
+            implements World, RunTrace {
         @Override
         public String name() {
             return "process";

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.client.ctl.format.Durations;
 import io.raftkv.common.FlagDuration;
-import io.raftkv.jepsen.system.SystemFile;
+import io.raftkv.jepsen.system.internal.SystemFile;
 import io.raftkv.raft.sim.FaultSchedule;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package io.raftkv.jepsen.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.jepsen.determinism.SequentialState;
+import io.raftkv.jepsen.determinism.Subject;
 import io.raftkv.jepsen.junit.StateExamples.Visits;
-import io.raftkv.jepsen.replay.SequentialState;
-import io.raftkv.jepsen.replay.Subject;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.InMemoryStateMachine;
@@ -15,7 +15,7 @@ import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.service.Leadership;
 import io.raftkv.raft.session.ClientSessions;
-import io.raftkv.raft.sim.ObservedStateMachine;
+import io.raftkv.raft.sim.internal.ObservedStateMachine;
 import java.io.BufferedOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;

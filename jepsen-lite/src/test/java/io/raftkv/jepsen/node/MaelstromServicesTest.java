@@ -2,6 +2,8 @@ package io.raftkv.jepsen.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.jepsen.node.internal.Body;
+import io.raftkv.jepsen.node.internal.NodeMessage;
 import java.util.ArrayList;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;

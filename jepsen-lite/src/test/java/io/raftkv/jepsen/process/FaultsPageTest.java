@@ -2,11 +2,12 @@ package io.raftkv.jepsen.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.jepsen.nemesis.NemesisCatalog;
-import io.raftkv.jepsen.nemesis.NemesisKind;
-import io.raftkv.jepsen.nemesis.NemesisKind.Family;
-import io.raftkv.jepsen.nemesis.NemesisKind.Mode;
-import io.raftkv.jepsen.nemesis.NemesisKind.Trait;
+import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Family;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Mode;
+import io.raftkv.jepsen.nemesis.internal.NemesisKind.Trait;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.sim.Fault;
 import java.io.IOException;
@@ -25,8 +26,8 @@ class FaultsPageTest {
 
     @Test
     void pageHasEveryFaultAndWhereItWorks() throws IOException {
-        var withProcesses = new ArrayList<>(ProcessDraw.MOUNTING);
-        withProcesses.addAll(ProcessDraw.of(ProcessOptions.USUAL, /* workload= */ null, /* nemesis= */ null)
+        var withProcesses = new ArrayList<>(ProcessTestGenerator.MOUNTING);
+        withProcesses.addAll(ProcessTestGenerator.of(ProcessOptions.USUAL, /* workload= */ null, /* nemesis= */ null)
                 .faults());
         var table = new StringBuilder(HEADER);
         for (NemesisKind kind : NemesisCatalog.ALL) {

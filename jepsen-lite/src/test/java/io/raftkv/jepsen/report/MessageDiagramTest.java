@@ -6,6 +6,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.report.MessageRow.Weight;
+import io.raftkv.jepsen.report.internal.ViolationTime;
 import io.raftkv.jepsen.run.TestResult;
 import java.util.List;
 import java.util.Set;

@@ -8,6 +8,8 @@ import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedServers;
 import io.raftkv.raft.sim.Simulation;
 import java.time.Duration;
 import java.util.List;

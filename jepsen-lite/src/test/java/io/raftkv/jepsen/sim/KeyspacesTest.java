@@ -10,12 +10,14 @@ import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
-import io.raftkv.jepsen.run.Draw;
-import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.run.internal.KeyspaceTally;
+import io.raftkv.jepsen.run.internal.TestGenerator;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedServers;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.server.state.MvccStore;
@@ -35,7 +37,7 @@ class KeyspacesTest {
     private static final long FIRST_CLUSTER_ID = 0xC1;
 
     private static final String RUNS = "raftkv.keyspaces.runs";
-    private static final Draw DRAW = new Draw("keyspaces", null);
+    private static final TestGenerator DRAW = new TestGenerator("keyspaces", null);
 
     /** Each fault of keyspaces, one after the other. */
     private static final Schedule FAULTS = Schedule.parse("""
@@ -196,8 +198,9 @@ class KeyspacesTest {
 
     @Test
     void faultsOfKeyspacesAreDrawnAndReadAsTheyWereWritten() {
-        var tests =
-                LongStream.range(0, 500).mapToObj(new Draw(null, null)::test).toList();
+        var tests = LongStream.range(0, 500)
+                .mapToObj(new TestGenerator(null, null)::test)
+                .toList();
 
         assertThat(tests.stream().flatMap(test -> Nemeses.parse(test.nemesis()).stream()))
                 .containsAll(Nemeses.ofKeyspaces());
@@ -210,9 +213,9 @@ class KeyspacesTest {
 
     @Test
     void faultOfKeyspacesNeedsTheirWorkload() {
-        assertThat(new Draw(null, "kill+drain").test(1).workload()).isEqualTo("keyspaces");
+        assertThat(new TestGenerator(null, "kill+drain").test(1).workload()).isEqualTo("keyspaces");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Draw("bank", "kill+drain"))
+                .isThrownBy(() -> new TestGenerator("bank", "kill+drain"))
                 .withMessage("workload is bank, but must be keyspaces for the faults kill+drain");
     }
 

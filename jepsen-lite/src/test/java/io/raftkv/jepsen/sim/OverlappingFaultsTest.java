@@ -6,6 +6,7 @@ import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.sim.Fault;

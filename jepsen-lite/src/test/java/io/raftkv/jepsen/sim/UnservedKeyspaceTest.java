@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.server.state.MvccStore;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

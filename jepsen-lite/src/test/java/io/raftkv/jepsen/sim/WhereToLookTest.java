@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.Endpoint;
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.sim.internal.SimulatedRun;
+import io.raftkv.jepsen.sim.internal.SimulatedServers;
 import io.raftkv.jepsen.sim.invariant.LaggingMembers;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.server.store.DamagedStoreException;
 import java.io.IOException;
@@ -70,9 +72,9 @@ class WhereToLookTest {
     @Test
     void reportOfAWrongStoreShowsTheVersionsOfTheKeyInPlaceOfMessages(@TempDir Path directory) throws IOException {
         TestResult result = SimulatedWorld.run(PLAN, storeThatAppliesOneBatchTwice());
-        Retelling retelling = SimulatedWorld.retelling(PLAN, storeThatAppliesOneBatchTwice());
+        RunTrace runTrace = SimulatedWorld.runTrace(PLAN, storeThatAppliesOneBatchTwice());
 
-        Path page = RunDirectory.write(SavedRun.of("sim", PLAN, result), result, "", retelling, directory);
+        Path page = RunDirectory.write(SavedRun.of("sim", PLAN, result), result, "", runTrace, directory);
 
         assertThat(Files.readString(page))
                 .containsPattern("Versions of \\S+ on each member")

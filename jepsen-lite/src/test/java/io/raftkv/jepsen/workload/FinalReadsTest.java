@@ -6,6 +6,8 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.UnknownOutcomeException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Map;

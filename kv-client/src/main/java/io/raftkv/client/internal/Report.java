@@ -39,7 +39,8 @@ public record Report(String subject, List<Finding> findings) {
     }
 
     private String text() {
-        var text = new StringBuilder(isHealthy() ? "OK: found nothing wrong with " + ControlCharacters.escape(subject) + "\n" : "");
+        var text = new StringBuilder(
+                isHealthy() ? "OK: found nothing wrong with " + ControlCharacters.escape(subject) + "\n" : "");
         for (var finding : findings) {
             text.append(finding.problem().severity() + ": " + ControlCharacters.escape(finding.cause()) + "\n");
             if (!finding.remedy().isEmpty()) {

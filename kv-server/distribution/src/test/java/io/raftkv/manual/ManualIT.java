@@ -36,7 +36,7 @@ class ManualIT {
     private static final Set<String> OTHER_FLAGS =
             Set.of(("--archive --auth-jwt-token --cors --debug --discovery-srv --http --keepalive-time"
                             + " --max-recv-bytes --no-block --print --progress-notify --storage.tsdb.retention.time --stream"
-                            + " --privileged --add-modules --module --module-path --enable-native-access --sun-misc-unsafe-memory-access")
+                            + " --privileged --module --module-path --enable-native-access --sun-misc-unsafe-memory-access")
                     .split(" ", -1));
 
     private static Programs programs;

@@ -56,7 +56,7 @@ final class Programs {
         for (String name : List.of("List", "Run", "Init", "Explore", "Replay", "Shrink", "Check", "Lesson")) {
             addSubcommand("jepsen-lite", create("jepsen.command." + name + "Command"));
         }
-        addSubcommand("jepsen-lite", create("jepsen.report.ServeCommand"));
+        addSubcommand("jepsen-lite", create("jepsen.report.internal.ServeCommand"));
         add("compare", create("benchmarks.compare.CompareMain"));
         add("failover", create("benchmarks.compare.failover.FailoverCommand"));
         add("growth", create("benchmarks.growth.GrowthCommand"));

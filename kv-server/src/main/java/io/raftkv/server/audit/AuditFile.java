@@ -3,9 +3,9 @@ package io.raftkv.server.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.transport.LogLimiter;
 import io.raftkv.raft.storage.StorageOptions;
-import io.raftkv.raft.transport.LogLimiter;
 import io.raftkv.server.config.AuditSettings;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.ByteArrayOutputStream;

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
-import io.raftkv.raft.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.DiskBudget;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.server.config.AuditSettings;

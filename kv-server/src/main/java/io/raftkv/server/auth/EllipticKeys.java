@@ -1,6 +1,6 @@
 package io.raftkv.server.auth;
 
-import io.raftkv.raft.tls.Identity;
+import io.raftkv.common.tls.Identity;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;

@@ -14,7 +14,7 @@ import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.raftkv.raft.tls.PemFile;
+import io.raftkv.common.tls.PemFile;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.mvcc.KvError;

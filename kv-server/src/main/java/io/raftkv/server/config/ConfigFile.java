@@ -1,7 +1,7 @@
 package io.raftkv.server.config;
 
 import io.raftkv.common.UnicodeText;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.raftkv.server.config;
 
-import io.raftkv.common.command.SimilarWord;
 import io.raftkv.common.FlagDuration;
+import io.raftkv.common.command.SimilarWord;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.raftkv.server.config;
 
+import io.raftkv.raft.internal.transport.PeerTlsPolicy;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.raft.transport.PeerTlsPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

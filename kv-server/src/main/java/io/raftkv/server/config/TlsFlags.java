@@ -1,10 +1,10 @@
 package io.raftkv.server.config;
 
-import io.raftkv.raft.tls.AcceptedCertificates.Names;
-import io.raftkv.raft.tls.PemFile;
+import io.raftkv.common.tls.AcceptedCertificates.Names;
+import io.raftkv.common.tls.PemFile;
+import io.raftkv.raft.internal.transport.PeerTlsPolicy;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.raft.transport.PeerTlsPolicy;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.raftkv.server.diagnose;
 
-import io.raftkv.client.internal.Report;
 import io.raftkv.client.internal.Finding;
 import io.raftkv.client.internal.Problem;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.client.internal.Report;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,7 +1,7 @@
 package io.raftkv.server.diagnose;
 
 import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.catalog.Assignment;

@@ -41,12 +41,12 @@ final class Pipe extends ChannelInboundHandlerAdapter {
      * @param due when it arrives, as {@link System#nanoTime}
      * @param content null for the end of the connection
      */
-    private record Parcel(long due, @Nullable ByteBuf content) {}
+    private record Packet(long due, @Nullable ByteBuf content) {}
 
     private final Wire wire;
     private final Channel source;
     private final Channel sink;
-    private final Deque<Parcel> waiting = new ArrayDeque<>();
+    private final Deque<Packet> waiting = new ArrayDeque<>();
     private int waitingBytes;
     private long lastDue = System.nanoTime();
     private @Nullable Future<?> timer;
@@ -69,7 +69,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
             return;
         }
         waitingBytes += content.readableBytes();
-        waiting.add(new Parcel(dueOf(content.readableBytes(), conditions), content));
+        waiting.add(new Packet(dueOf(content.readableBytes(), conditions), content));
         deliver();
     }
 
@@ -78,9 +78,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
                 ? 0
                 : bytes * NANOS_PER_SECOND / conditions.bytesPerSecond();
         long delay = ThreadLocalRandom.current()
-                        .nextLong(
-                                conditions.minDelay().toNanos(),
-                                conditions.maxDelay().toNanos() + 1);
+                .nextLong(conditions.minDelay().toNanos(), conditions.maxDelay().toNanos() + 1);
         lastDue = Math.max(lastDue + transmission, System.nanoTime() + transmission + delay);
         return lastDue;
     }
@@ -133,7 +131,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         source.eventLoop().execute(() -> {
             lastDue = System.nanoTime();
             for (int left = waiting.size(); left > 0; left--) {
-                waiting.add(new Parcel(lastDue, waiting.removeFirst().content()));
+                waiting.add(new Packet(lastDue, waiting.removeFirst().content()));
             }
             if (timer != null) {
                 timer.cancel(false);
@@ -171,7 +169,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        waiting.add(new Parcel(lastDue, null));
+        waiting.add(new Packet(lastDue, null));
         deliver();
     }
 
@@ -188,7 +186,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
     private void drop() {
         wire.remove(this);
-        waiting.forEach(parcel -> ReferenceCountUtil.release(parcel.content()));
+        waiting.forEach(packet -> ReferenceCountUtil.release(packet.content()));
         waiting.clear();
     }
 }

@@ -27,28 +27,28 @@ final class Planner {
     private static final String NO_PLACE =
             "no other machine can take it; add one that is in another failure domain, or start or undrain one";
 
-    private final LongPredicate isCalm;
+    private final LongPredicate mayRebalance;
     private final int copiesAtOnce;
     private final List<CatalogChange> steps = new ArrayList<>();
     private final List<PlacementPlan.Note> notes = new ArrayList<>();
     private Layout layout;
 
-    private Planner(Layout layout, LongPredicate isCalm, int copiesAtOnce) {
+    private Planner(Layout layout, LongPredicate mayRebalance, int copiesAtOnce) {
         this.layout = layout;
-        this.isCalm = isCalm;
+        this.mayRebalance = mayRebalance;
         this.copiesAtOnce = copiesAtOnce;
     }
 
     /**
      * The next steps, the most urgent ones first.
      *
-     * @param isCalm which groups may be touched just for balance
+     * @param mayRebalance which groups may be touched just for balance
      */
-    static PlacementPlan plan(Layout layout, LongPredicate isCalm, int copiesAtOnce) {
-        var planner = new Planner(layout, isCalm, copiesAtOnce);
+    static PlacementPlan plan(Layout layout, LongPredicate mayRebalance, int copiesAtOnce) {
+        var planner = new Planner(layout, mayRebalance, copiesAtOnce);
         planner.forEachKeyspace(planner::noticeRemovedMachines);
         planner.forgetRemovedMachines();
-        planner.forEachKeyspace(planner::found);
+        planner.forEachKeyspace(planner::bootstrap);
         planner.forEachKeyspace(planner::repair);
         planner.forEachKeyspace(planner::vacate);
         planner.forEachKeyspace(planner::balanceReplicas);
@@ -80,7 +80,7 @@ final class Planner {
     }
 
     /** A majority of the replicas is enough to begin with. The others are added when there is a place for them. */
-    private void found(Keyspace keyspace) {
+    private void bootstrap(Keyspace keyspace) {
         if (!layout.catalog().needsInitialMembers(keyspace)) {
             return;
         }
@@ -299,7 +299,7 @@ final class Planner {
 
     private boolean isSettled(Keyspace keyspace) {
         return keyspace.term() > 0
-                && isCalm.test(keyspace.group())
+                && mayRebalance.test(keyspace.group())
                 && !keyspace.isMoving()
                 && keyspace.replicas().stream().allMatch(layout::works);
     }

@@ -1,13 +1,13 @@
 package io.raftkv.server.machine;
 
-import io.raftkv.raft.node.LeaderTransfer;
+import io.raftkv.raft.internal.node.LeaderTransfer;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.Scheduler;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.SystemEnvironment;
 import io.raftkv.raft.node.TraceFile;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.port.WaitingPorts;

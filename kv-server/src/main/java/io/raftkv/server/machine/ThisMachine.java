@@ -93,7 +93,7 @@ public record ThisMachine(
                         meters.registry(),
                         config.name());
         // Others may send messages for a replica before this machine has heard of it. They will repeat them.
-        transport.onFreight(early -> {});
+        transport.onRoutedMessage(early -> {});
         return transport;
     }
 

@@ -1,6 +1,6 @@
 package io.raftkv.server.maintenance;
 
-import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.LogLimiter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.raftkv.server.maintenance;
 
-import io.raftkv.raft.tls.AcceptedCertificates;
-import io.raftkv.raft.tls.Identity;
-import io.raftkv.raft.tls.PemFile;
+import io.raftkv.common.tls.AcceptedCertificates;
+import io.raftkv.common.tls.Identity;
+import io.raftkv.common.tls.PemFile;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.ClientSecurity;
 import io.raftkv.server.config.Flag;

@@ -1,11 +1,11 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.RaftStorage;
+import io.raftkv.raft.internal.transport.CreationGuard;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
-import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.InitialCluster;

@@ -1,9 +1,9 @@
 package io.raftkv.server.members;
 
 import io.grpc.stub.StreamObserver;
-import io.raftkv.raft.transport.CreationGuard;
-import io.raftkv.raft.transport.PeerState;
-import io.raftkv.raft.transport.PeerSurvey;
+import io.raftkv.raft.internal.transport.CreationGuard;
+import io.raftkv.raft.internal.transport.PeerState;
+import io.raftkv.raft.internal.transport.PeerSurvey;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.CandidateAnswer;
 import io.raftkv.server.proto.CandidateRequest;

@@ -1,9 +1,9 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.internal.transport.CreationGuard;
+import io.raftkv.raft.internal.transport.PeerState;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.transport.CreationGuard;
-import io.raftkv.raft.transport.PeerState;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;

@@ -200,7 +200,8 @@ final class ClusterDiscovery {
                                 + " --initial-cluster and --initial-cluster-token, --initial-cluster-state=auto or join, and no data");
             }
             if (!answer.getRefusal().isEmpty()) {
-                return waitFor(entry.peerUrl() + " would not form a cluster: " + ControlCharacters.escape(answer.getRefusal()));
+                return waitFor(entry.peerUrl() + " would not form a cluster: "
+                        + ControlCharacters.escape(answer.getRefusal()));
             }
             if (answer.getIsListening()) {
                 return null;

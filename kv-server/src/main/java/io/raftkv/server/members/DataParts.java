@@ -1,7 +1,7 @@
 package io.raftkv.server.members;
 
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.MarkerFile;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.config.StartRefusedException;

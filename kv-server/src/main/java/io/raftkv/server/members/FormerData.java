@@ -1,6 +1,6 @@
 package io.raftkv.server.members;
 
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;

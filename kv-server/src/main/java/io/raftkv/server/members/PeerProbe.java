@@ -2,7 +2,7 @@ package io.raftkv.server.members;
 
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.raftkv.raft.transport.PeerConnection;
+import io.raftkv.raft.internal.transport.PeerConnection;
 import io.raftkv.server.proto.ClockAnswer;
 import io.raftkv.server.proto.ClockRequest;
 import io.raftkv.server.proto.PeerDiscoveryGrpc;

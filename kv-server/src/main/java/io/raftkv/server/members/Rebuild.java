@@ -1,7 +1,7 @@
 package io.raftkv.server.members;
 
 import io.raftkv.raft.host.StoppedHost;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;

@@ -1,6 +1,6 @@
 package io.raftkv.server.members;
 
-import io.raftkv.raft.node.LeaderTransfer;
+import io.raftkv.raft.internal.node.LeaderTransfer;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;

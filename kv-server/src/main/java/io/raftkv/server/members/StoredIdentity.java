@@ -1,8 +1,8 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.internal.storage.Participants;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.ServerConfig;

@@ -1,9 +1,9 @@
 package io.raftkv.server.recovery;
 
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.transport.CreationGuard;
+import io.raftkv.raft.internal.transport.PeerState;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.transport.CreationGuard;
-import io.raftkv.raft.transport.PeerState;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;

@@ -1,11 +1,11 @@
 package io.raftkv.server.recovery;
 
 import io.raftkv.client.internal.BackupCatalog;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.transport.CreationGuard;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
-import io.raftkv.raft.transport.CreationGuard;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.NewDirectory;

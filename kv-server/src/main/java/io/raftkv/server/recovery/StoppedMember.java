@@ -1,13 +1,13 @@
 package io.raftkv.server.recovery;
 
 import io.raftkv.raft.host.StoppedHost;
+import io.raftkv.raft.internal.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.MarkerFile;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.MarkerFile;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.catalog.Keyspace;

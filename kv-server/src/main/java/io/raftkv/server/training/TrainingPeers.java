@@ -4,7 +4,7 @@ import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.MemberStatus;
-import io.raftkv.raft.transport.PeerSurvey;
+import io.raftkv.raft.internal.transport.PeerSurvey;
 import io.raftkv.server.config.LogOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.raftkv.server.training;
 
 import io.raftkv.common.FreePorts;
-import io.raftkv.raft.transport.PeerSurvey;
+import io.raftkv.raft.internal.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.MemberFlags;

@@ -3,7 +3,7 @@ package io.raftkv.server.watch;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
-import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.LogLimiter;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.permissions.Access;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.internal.BackupCatalog;
-import io.raftkv.raft.sim.FuzzTarget;
+import io.raftkv.raft.sim.internal.FuzzTarget;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
 import java.io.IOException;

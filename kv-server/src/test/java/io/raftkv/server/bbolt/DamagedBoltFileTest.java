@@ -2,7 +2,7 @@ package io.raftkv.server.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.raft.sim.FuzzTarget;
+import io.raftkv.raft.sim.internal.FuzzTarget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.internal.transport.PeerTlsPolicy;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.raft.transport.PeerTlsPolicy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,9 +2,9 @@ package io.raftkv.server.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.client.internal.Report;
 import io.raftkv.client.internal.Finding;
 import io.raftkv.client.internal.Problem;
+import io.raftkv.client.internal.Report;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.server.members.ClusterIdentity;

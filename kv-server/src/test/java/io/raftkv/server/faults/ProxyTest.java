@@ -104,7 +104,8 @@ class ProxyTest {
 
     @Test
     void slowWireTakesItsTime() throws IOException {
-        there.setConditions(new Wire.Conditions(Duration.ofMillis(150), Duration.ofMillis(160), 0, Wire.Conditions.UNLIMITED));
+        there.setConditions(
+                new Wire.Conditions(Duration.ofMillis(150), Duration.ofMillis(160), 0, Wire.Conditions.UNLIMITED));
         long begun = System.nanoTime();
         send(client, "slow");
         assertThat(receive(server, 4)).isEqualTo("slow");

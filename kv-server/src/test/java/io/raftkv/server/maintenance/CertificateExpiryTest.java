@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.raftkv.raft.tls.Identity;
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.Identity;
+import io.raftkv.common.tls.SelfSigned;
 import io.raftkv.server.LoggedLines;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;

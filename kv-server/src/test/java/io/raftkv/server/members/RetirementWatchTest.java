@@ -2,7 +2,7 @@ package io.raftkv.server.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.raft.node.LeaderTransfer;
+import io.raftkv.raft.internal.node.LeaderTransfer;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.RetireMember;

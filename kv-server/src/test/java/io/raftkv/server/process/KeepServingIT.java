@@ -18,7 +18,7 @@ import io.raftkv.client.Put;
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.Watch;
 import io.raftkv.client.ctl.Kvctl;
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.SelfSigned;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,7 +3,7 @@ package io.raftkv.server.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.SelfSigned;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.raftkv.server.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.raftkv.raft.tls.Identity;
+import io.raftkv.common.tls.Identity;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.raftkv.server.tls;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.raft.tls.AcceptedCertificates;
+import io.raftkv.common.tls.AcceptedCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;

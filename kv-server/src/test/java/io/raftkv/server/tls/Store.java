@@ -4,7 +4,7 @@ import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.TlsConfig;
-import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.internal.transport.PeerChannels;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;

@@ -1,6 +1,6 @@
 package io.raftkv.server.tls;
 
-import io.raftkv.raft.tls.Identity;
+import io.raftkv.common.tls.Identity;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.raftkv.server.tls;
 
-import io.raftkv.raft.tls.Identity;
+import io.raftkv.common.tls.Identity;
 import io.raftkv.server.tls.Draft.Signed;
 import io.raftkv.server.tls.TlsCase.Role;
 import java.security.cert.X509Certificate;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * Refuses versions of Netty, gRPC and protobuf that cannot work, which a program's build may have chosen. Otherwise a
  * missing class or method would show later, on some other thread. A version that cannot be read, as in a jar that
- * merges all others, is accepted. Also refuses a module path on which these libraries are not resolved.
+ * merges all others, is accepted.
  */
 public final class DependencyVersions {
     private static final Pattern NETTY = Pattern.compile("(4\\.\\d+)\\.\\d+\\.Final");
@@ -44,29 +44,8 @@ public final class DependencyVersions {
      * @throws IllegalStateException with the version that cannot work, and those that can
      */
     public static void check() {
-        requireModuleOf("io.netty.handler.codec.http2.Http2Error");
         if (PROBLEM.isPresent()) {
             throw new IllegalStateException(PROBLEM.get());
-        }
-    }
-
-    /** The same for a library that also needs SLF4J. */
-    public static void checkWithLogging() {
-        requireModuleOf("org.slf4j.Logger");
-        check();
-    }
-
-    /** Our jars are automatic modules, so they cannot require the explicit modules that they use. */
-    private static void requireModuleOf(String type) {
-        if (DependencyVersions.class.getModule().isNamed()) {
-            try {
-                Class.forName(type, false, DependencyVersions.class.getClassLoader());
-            } catch (ClassNotFoundException e) {
-                throw new IllegalStateException(
-                        "raft-kv is on the module path, and cannot load " + type
-                                + "; start Java with --add-modules ALL-MODULE-PATH",
-                        e);
-            }
         }
     }
 

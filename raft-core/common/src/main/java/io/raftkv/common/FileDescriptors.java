@@ -4,7 +4,6 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /** The limit on the open files and connections of this process. */
-@Internal
 public final class FileDescriptors {
     private static final long LIMIT = ask();
 

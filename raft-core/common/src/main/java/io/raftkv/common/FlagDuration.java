@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
  * Reads the durations of all commands and files, in the format of etcd's flags: numbers with units, such as {@code 500ms}, {@code 1.5s} or
  * {@code 1h30m}; or {@code 0}.
  */
-@Internal
 public final class FlagDuration {
 
     private static final Pattern PART = Pattern.compile("(\\d*)(?:\\.(\\d*))?(ns|us|µs|ms|s|m|h)");

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
  * connections, because such a connection could otherwise get the port of a server that is down. Programs that run side
  * by side use different blocks of ports: each listens on the first port of its block for as long as it runs.
  */
-@Internal
 public final class FreePorts {
 
     private static final int FIRST = 12_000;

@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method, a type, or all types of a package, as public only because other parts of raft-kv use it. Your program does not
- * need it. If it was released without this mark, it stays as it was. Otherwise any release may change or remove it.
+ * Marks a member, a type, or all types of a package, as public only because other parts of raft-kv use it. Any release may
+ * change or remove it. A member or type with this mark also has the Javadoc tag {@code @hidden}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.METHOD, ElementType.TYPE, ElementType.PACKAGE})
+@Target({ElementType.CONSTRUCTOR, ElementType.FIELD, ElementType.METHOD, ElementType.TYPE, ElementType.PACKAGE})
 public @interface Internal {}

@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
  * with its process, so a command that was killed blocks nobody who may write its file. On a file system without locks, the
  * existence of the file is the lock, and after a kill somebody must delete it.
  */
-@Internal
 public final class LockFile implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;

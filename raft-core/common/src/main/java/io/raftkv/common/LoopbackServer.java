@@ -25,7 +25,6 @@ import java.util.regex.Pattern;
  * Serves pages to browsers on this machine. It refuses requests with a foreign {@code Host} or {@code Origin}, because web sites
  * could send these, directly or by pointing their names at 127.0.0.1.
  */
-@Internal
 public final class LoopbackServer implements AutoCloseable {
 
     public static final String TEXT = "text/plain; charset=utf-8";

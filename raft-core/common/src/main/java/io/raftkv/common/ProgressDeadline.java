@@ -16,7 +16,6 @@ import java.util.function.LongSupplier;
  * The end of a wait for the servers of a test. Time in which they are busy does not count, so a slow machine gets longer than a
  * server that hangs. A server may also spin, so the wait ends after ten times its limit in any case. For one thread.
  */
-@Internal
 public final class ProgressDeadline {
 
     private static final long USUAL_SECONDS = 60;

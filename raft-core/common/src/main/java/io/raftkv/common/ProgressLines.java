@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Prints a line every ten seconds until it is closed, so short work prints nothing. */
-@Internal
 public final class ProgressLines implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 

@@ -1,7 +1,6 @@
 package io.raftkv.common;
 
 /** Words of suggested commands, in a form that can be pasted into a POSIX shell. */
-@Internal
 public final class ShellWords {
     private ShellWords() {}
 

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Notices output that was lost, as on a full disk. {@code System.out} throws no exception then. */
-@Internal
 public final class StandardOutput {
     /** See inode(7). */
     private static final int TYPE_BITS = 0170000;

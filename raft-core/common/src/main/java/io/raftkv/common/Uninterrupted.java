@@ -4,7 +4,6 @@ package io.raftkv.common;
  * Shields work from an interrupt that was meant for other code. An interrupted thread waits for nothing, and the JDK closes each
  * file that it uses. Programs often close things on such a thread, and their code may leave its flag on a thread of this library.
  */
-@Internal
 public final class Uninterrupted {
     /** Work with a result. */
     @FunctionalInterface

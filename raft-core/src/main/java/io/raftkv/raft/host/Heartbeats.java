@@ -4,8 +4,8 @@ import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
-import io.raftkv.raft.transport.Freight;
-import io.raftkv.raft.transport.Freight.Idle;
+import io.raftkv.raft.transport.RoutedMessage;
+import io.raftkv.raft.transport.RoutedMessage.Idle;
 import io.raftkv.raft.transport.SharedTransport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,7 +96,7 @@ final class Heartbeats implements LoopBody {
     }
 
     /** Handles the heartbeat of another host. Any thread may call it. */
-    void receive(Freight.Heartbeat heartbeat) {
+    void receive(RoutedMessage.Heartbeat heartbeat) {
         long now = environment.nanoTime();
         remember(heartbeat, now);
         if (isTimeToBeat(now)) {
@@ -119,7 +119,7 @@ final class Heartbeats implements LoopBody {
         return now + intervalNanos / 2 >= nextBeat;
     }
 
-    private synchronized void remember(Freight.Heartbeat heartbeat, long now) {
+    private synchronized void remember(RoutedMessage.Heartbeat heartbeat, long now) {
         Heard before = heard.get(heartbeat.from());
         if (before != null && before.isRecent() && before.idle().equals(heartbeat.idle())) {
             heard.put(heartbeat.from(), new Heard(now, before.idle(), before.byGroup(), true));
@@ -152,7 +152,7 @@ final class Heartbeats implements LoopBody {
         }
         if (isTimeToBeat(now)) {
             nextBeat = now + intervalNanos;
-            outgoing.forEach((host, idle) -> transport.carry(new Freight.Heartbeat(config.self(), host, idle)));
+            outgoing.forEach((host, idle) -> transport.carry(new RoutedMessage.Heartbeat(config.self(), host, idle)));
         }
         return Math.min(nextSilence, hasReceivers ? nextBeat : WHEN_WOKEN);
     }

@@ -2,15 +2,15 @@ package io.raftkv.raft.host;
 
 import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.RoutedMessage;
 import io.raftkv.raft.transport.SharedTransport;
 import io.raftkv.raft.transport.Transport;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public final class RaftHost implements AutoCloseable {
         });
         host.shared.groupCommit().start();
         host.shared.heartbeats().loop().start();
-        transport.onFreightWithNonces(host::receive);
+        transport.onRoutedMessageWithNonces(host::receive);
         transport.onSuspect(peer -> host.handles.values().forEach(handle -> handle.suspect(peer)));
         transport.beforeOwnMessage(host.shared.heartbeats()::joinOtherTraffic);
         return host;
@@ -246,16 +246,16 @@ public final class RaftHost implements AutoCloseable {
         failure.completeExceptionally(cause instanceof IOException e ? unusable(directories.disk(), e) : cause);
     }
 
-    private void receive(Freight freight, Map<Long, Long> nonces) {
-        switch (freight) {
-            case Freight.Heartbeat heartbeat -> shared.heartbeats().receive(heartbeat);
-            case Freight.OfMessage(long from, long to, long group, var message) -> {
+    private void receive(RoutedMessage routed, Map<Long, Long> nonces) {
+        switch (routed) {
+            case RoutedMessage.Heartbeat heartbeat -> shared.heartbeats().receive(heartbeat);
+            case RoutedMessage.OfMessage(long from, long to, long group, var message) -> {
                 ReplicaHandle handle = handles.get(group);
                 if (handle != null) {
                     handle.receive(from, message, nonces);
                 }
             }
-            case Freight.OfSnapshot(long from, long to, long group, var part) -> {
+            case RoutedMessage.OfSnapshot(long from, long to, long group, var part) -> {
                 ReplicaHandle handle = handles.get(group);
                 if (handle != null) {
                     handle.receive(from, part, nonces);
@@ -273,7 +273,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private void closeParts() {
-        shared.transport().onFreight(dropped -> {});
+        shared.transport().onRoutedMessage(dropped -> {});
         shared.transport().beforeOwnMessage(() -> {});
         shared.heartbeats().loop().close();
         try {

@@ -1,11 +1,11 @@
 package io.raftkv.raft.host;
 
 import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.internal.storage.JournaledLog;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.Journal;
-import io.raftkv.raft.storage.JournaledLog;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;

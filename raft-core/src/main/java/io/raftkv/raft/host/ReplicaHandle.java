@@ -5,8 +5,8 @@ import io.raftkv.raft.node.Host;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.Journal;
 import io.raftkv.raft.storage.Replica;
-import io.raftkv.raft.transport.Freight;
-import io.raftkv.raft.transport.Freight.Idle;
+import io.raftkv.raft.transport.RoutedMessage;
+import io.raftkv.raft.transport.RoutedMessage.Idle;
 import io.raftkv.raft.transport.SharedTransport;
 import io.raftkv.raft.transport.Transport;
 import java.util.Collections;
@@ -260,7 +260,7 @@ final class ReplicaHandle implements Host, Transport {
         if (host != 0) {
             shared.transport()
                     .carry(
-                            new Freight.OfMessage(shared.self(), host, replica.group(), message),
+                            new RoutedMessage.OfMessage(shared.self(), host, replica.group(), message),
                             nonces.toSend(members.keySet()));
         }
     }
@@ -271,7 +271,7 @@ final class ReplicaHandle implements Host, Transport {
         if (host != 0) {
             shared.transport()
                     .carry(
-                            new Freight.OfSnapshot(shared.self(), host, replica.group(), part),
+                            new RoutedMessage.OfSnapshot(shared.self(), host, replica.group(), part),
                             nonces.toSend(members.keySet()));
         }
     }

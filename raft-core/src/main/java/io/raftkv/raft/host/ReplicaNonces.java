@@ -3,7 +3,7 @@ package io.raftkv.raft.host;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.AppendEntriesResponse;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.storage.Participants;
+import io.raftkv.raft.internal.storage.Participants;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.transport.Transport.Introductions;
 import java.util.HashMap;

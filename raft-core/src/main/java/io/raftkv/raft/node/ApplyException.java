@@ -1,6 +1,8 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.node.VersionSwitch;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -12,7 +14,9 @@ public final class ApplyException extends IllegalStateException {
 
     private final String entryId;
 
-    ApplyException(LogEntry entry, Throwable cause) {
+    /** @hidden */
+    @Internal
+    public ApplyException(LogEntry entry, Throwable cause) {
         super(
                 "the state threw " + cause + " at log entry " + idOf(entry)
                         + (VersionSwitch.in(entry.payload()).isPresent()

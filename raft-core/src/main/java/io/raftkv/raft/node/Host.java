@@ -1,7 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.raft.storage.Journal;
-import io.raftkv.raft.transport.Freight.Idle;
+import io.raftkv.raft.transport.RoutedMessage.Idle;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,15 +1,16 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.internal.node.StateHeader;
+import io.raftkv.raft.internal.storage.CheckedFile;
+import io.raftkv.raft.internal.storage.ChunkedOutput;
+import io.raftkv.raft.internal.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.FreeSpace;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.CheckedFile;
-import io.raftkv.raft.storage.ChunkedOutput;
-import io.raftkv.raft.storage.CurrentFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.DiskFile;
-import io.raftkv.raft.storage.DiskFiles;
-import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.StorageException;
 import java.io.BufferedInputStream;
 import java.io.DataInput;

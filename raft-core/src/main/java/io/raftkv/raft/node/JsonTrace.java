@@ -1,11 +1,11 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PeerProgress;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.node.Json;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +46,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used by one thread. If a line cannot be written, the trace ends there and the server continues.
  */
-@Internal
 public final class JsonTrace implements StepObserver {
 
     /** Not static, so that a {@link Recording} needs no logging library. */

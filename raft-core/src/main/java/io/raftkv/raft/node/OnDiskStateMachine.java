@@ -1,16 +1,17 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.common.Uninterrupted;
+import io.raftkv.raft.internal.node.StateHeader;
+import io.raftkv.raft.internal.storage.Checkpoint;
+import io.raftkv.raft.internal.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.DirectorySnapshot;
+import io.raftkv.raft.internal.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FreeSpace;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.Checkpoint;
-import io.raftkv.raft.storage.CurrentFile;
-import io.raftkv.raft.storage.DirectorySnapshot;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.DiskFiles;
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.StorageException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -1,6 +1,6 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.node.status.LeaderJob;
+import io.raftkv.raft.internal.node.status.LeaderJob;
 
 /**
  * Receives the events of a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are

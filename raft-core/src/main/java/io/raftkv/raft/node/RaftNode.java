@@ -8,16 +8,16 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.node.loop.ProcessExit;
-import io.raftkv.raft.node.pipeline.Pipeline;
-import io.raftkv.raft.node.pipeline.Shutdown;
-import io.raftkv.raft.node.request.ClientRequests;
-import io.raftkv.raft.node.request.CommandLimit;
-import io.raftkv.raft.node.request.ObservedAnswer;
-import io.raftkv.raft.node.status.Fence;
-import io.raftkv.raft.node.status.RaftMetrics;
+import io.raftkv.raft.internal.node.loop.ProcessExit;
+import io.raftkv.raft.internal.node.pipeline.Pipeline;
+import io.raftkv.raft.internal.node.pipeline.Shutdown;
+import io.raftkv.raft.internal.node.request.ClientRequests;
+import io.raftkv.raft.internal.node.request.CommandLimit;
+import io.raftkv.raft.internal.node.request.ObservedAnswer;
+import io.raftkv.raft.internal.node.status.Fence;
+import io.raftkv.raft.internal.node.status.RaftMetrics;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -328,13 +328,21 @@ public final class RaftNode<R> implements AutoCloseable {
         return pipeline.diskStall();
     }
 
-    /** For how long the oldest request has waited for the leader, or the oldest committed entry for this server; zero if none waits. */
+    /**
+     * For how long the oldest request has waited for the leader, or the oldest committed entry for this server; zero if none waits.
+     *
+     * @hidden
+     */
     @Internal
     public Duration longestWait() {
         return pipeline.longestWait();
     }
 
-    /** The longest wait that the cluster's current speed explains. At least two heartbeat intervals. */
+    /**
+     * The longest wait that the cluster's current speed explains. At least two heartbeat intervals.
+     *
+     * @hidden
+     */
     @Internal
     public Duration usualWait() {
         return pipeline.usualWait();

@@ -2,6 +2,7 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.internal.node.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,11 +5,11 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.internal.storage.MarkerFile;
+import io.raftkv.raft.internal.storage.Participants;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.MarkerFile;
-import io.raftkv.raft.storage.Participants;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
 import java.security.SecureRandom;
@@ -76,7 +76,11 @@ public final class RecoverCluster {
         return run(survivors, configuration, servers, floorByClock());
     }
 
-    /** Like {@link #run(List, Configuration, List)}, for a simulation. With a floor of 0, the new log continues the old one. */
+    /**
+     * Like {@link #run(List, Configuration, List)}, for a simulation. With a floor of 0, the new log continues the old one.
+     *
+     * @hidden
+     */
     @Internal
     public static Survivor run(
             List<Survivor> survivors, Configuration configuration, List<NewServer> servers, long floor) {
@@ -114,6 +118,7 @@ public final class RecoverCluster {
      * one that was restored from the same data before, unless this machine's clock is behind the time of that restore.
      *
      * @param last the end of the data that the new cluster has
+     * @hidden
      */
     @Internal
     public static LogPosition startAfter(LogPosition last) {

@@ -3,16 +3,19 @@ package io.raftkv.raft.node;
 import io.raftkv.common.Internal;
 import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.node.ChecksumOutput;
+import io.raftkv.raft.internal.node.StateHeader;
+import io.raftkv.raft.internal.node.StateRunner;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FreeSpace;
+import io.raftkv.raft.internal.storage.MarkerFile;
+import io.raftkv.raft.internal.storage.SnapshotInbox;
 import io.raftkv.raft.node.InMemoryStateMachine.Checksum;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.FreeSpace;
-import io.raftkv.raft.storage.MarkerFile;
-import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import java.io.DataInputStream;
@@ -45,7 +48,9 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
 
     final Disk disk;
     final SnapshotInbox inbox;
-    final StateRunner<R> runner;
+    /** @hidden */
+    @Internal
+    public final StateRunner<R> runner;
 
     /** That of the node, once it has started. */
     volatile FreeSpace space;
@@ -101,7 +106,11 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         return state;
     }
 
-    /** The budget of the disk. */
+    /**
+     * The budget of the disk.
+     *
+     * @hidden
+     */
     @Internal
     public FreeSpace space() {
         return space;
@@ -112,7 +121,11 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         return hasDiverged;
     }
 
-    /** Whether this server is silenced until it has loaded the leader's state. */
+    /**
+     * Whether this server is silenced until it has loaded the leader's state.
+     *
+     * @hidden
+     */
     @Internal
     public boolean awaitsRepair() {
         return hasDiverged && isRepairable;
@@ -121,31 +134,49 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
     /**
      * Whether a snapshot that ends at this entry repairs the state. After an older one, this server would apply the commands again that
      * have made it differ. Before the durable state, the log may lack entries.
+     *
+     * @hidden
      */
     @Internal
     public boolean isRepairedBy(long lastIncludedIndex) {
         return awaitsRepair() && lastIncludedIndex >= Math.max(differingIndex, durableIndex());
     }
 
-    /** Notes the entry after which a comparison has found this state to differ. */
+    /**
+     * Notes the entry after which a comparison has found this state to differ.
+     *
+     * @hidden
+     */
     @Internal
     public void differsAt(long index) {
         differingIndex = index;
     }
 
-    /** Lets a state that differs stay as it is. */
+    /**
+     * Lets a state that differs stay as it is.
+     *
+     * @hidden
+     */
     @Internal
     public void forbidRepair() {
         isRepairable = false;
     }
 
-    /** How often a snapshot has begun to replace the state. That may take it back to an earlier entry. */
+    /**
+     * How often a snapshot has begun to replace the state. That may take it back to an earlier entry.
+     *
+     * @hidden
+     */
     @Internal
     public long replacements() {
         return replacements.get();
     }
 
-    /** Silences this server durably, or ends that. */
+    /**
+     * Silences this server durably, or ends that.
+     *
+     * @hidden
+     */
     @Internal
     public void setDiverged(boolean differs) {
         synchronized (files) {
@@ -202,8 +233,13 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         return result;
     }
 
-    /** Like {@link #checksum}, and also that of the application's data alone. */
-    CompletableFuture<ChecksumOutput.Sums> checksums(long fromIndex) {
+    /**
+     * Like {@link #checksum}, and also that of the application's data alone.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<ChecksumOutput.Sums> checksums(long fromIndex) {
         var result = new CompletableFuture<ChecksumOutput.Sums>();
         synchronized (memory) {
             wanted.add(new WantedChecksum(fromIndex, result));
@@ -327,14 +363,22 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
     /** Saves the state durably, and returns its index. */
     abstract long store() throws IOException;
 
-    /** An estimate of the free space that {@link #persist} needs now. May look at the state's files. */
+    /**
+     * An estimate of the free space that {@link #persist} needs now. May look at the state's files.
+     *
+     * @hidden
+     */
     @Internal
     public abstract long checkpointBytes();
 
     /** The free space that installing a snapshot of this size needs, once it has arrived. */
     abstract long installationBytes(long snapshotBytes);
 
-    /** Like {@link #snapshot}, but it may be as old as the {@link #durableIndex}, and may advance that. */
+    /**
+     * Like {@link #snapshot}, but it may be as old as the {@link #durableIndex}, and may advance that.
+     *
+     * @hidden
+     */
     @Internal
     public Snapshot snapshotForFollower() {
         if (hasDiverged) {

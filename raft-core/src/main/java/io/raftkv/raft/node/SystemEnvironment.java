@@ -1,7 +1,7 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.node.loop.LoopPools;
-import io.raftkv.raft.node.loop.ThreadLoop;
+import io.raftkv.raft.internal.node.loop.LoopPools;
+import io.raftkv.raft.internal.node.loop.ThreadLoop;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
 import java.security.SecureRandom;

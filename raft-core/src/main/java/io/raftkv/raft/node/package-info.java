@@ -1,8 +1,8 @@
 /**
  * A complete server of a Raft cluster, for programs that embed one. Start at {@link io.raftkv.raft.node.RaftNode}.
  *
- * <p>This package has the public types. The work is done in {@code pipeline} (the loops below), {@code request} (what clients wait
- * for), {@code interceptor} (what changes the core's messages), {@code snapshot}, {@code status} and {@code loop} (threads).
+ * <p>This package has the public types. The work is done below {@code internal.node}: in {@code pipeline} (the loops below),
+ * {@code request} (what clients wait for), {@code interceptor} (what changes the core's messages), {@code snapshot}, {@code status} and {@code loop} (threads).
  *
  * <p>A request passes through three loops. The {@code ConsensusLoop} owns the core, the {@code LogWriter} the disk, and
  * the {@code Applier} the state machine. Each loop handles all queued work as one batch, and they communicate through

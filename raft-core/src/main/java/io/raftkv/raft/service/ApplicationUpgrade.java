@@ -1,11 +1,11 @@
 package io.raftkv.raft.service;
 
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.internal.node.StateRunner;
+import io.raftkv.raft.internal.node.VersionSwitch;
+import io.raftkv.raft.internal.node.VersionSwitch.Member;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.node.StateRunner;
-import io.raftkv.raft.node.VersionSwitch;
-import io.raftkv.raft.node.VersionSwitch.Member;
 import io.raftkv.raft.node.VersionedState;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.raftkv.raft.service;
 
+import io.raftkv.raft.internal.storage.CheckedFile;
+import io.raftkv.raft.internal.storage.ChunkedOutput;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FreeSpace;
 import io.raftkv.raft.node.StoredStateMachine;
-import io.raftkv.raft.storage.CheckedFile;
-import io.raftkv.raft.storage.ChunkedOutput;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import java.io.DataInputStream;

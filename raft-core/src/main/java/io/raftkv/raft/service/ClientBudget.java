@@ -1,6 +1,6 @@
 package io.raftkv.raft.service;
 
-import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.LogLimiter;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,10 +5,10 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.internal.transport.proto.ClientProto.ClientFailure;
+import io.raftkv.raft.internal.transport.proto.ClientProto.ServerStatus;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.raft.transport.proto.ClientProto.ClientFailure;
-import io.raftkv.raft.transport.proto.ClientProto.ServerStatus;
 
 /** Converts statuses and failures to and from {@code client.proto}. */
 final class ClientCodec {

@@ -9,9 +9,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.raftkv.raft.internal.transport.InboundBytes;
+import io.raftkv.raft.internal.transport.proto.ClientProto.ClientResponse;
 import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.transport.InboundBytes;
-import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
 
 /**
  * Limits the memory for the calls of {@link ClientService}. Clients that send much at once, or do not read, would otherwise

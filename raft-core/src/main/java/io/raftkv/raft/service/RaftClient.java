@@ -7,18 +7,18 @@ import io.raftkv.common.Payloads;
 import io.raftkv.common.ProposalWindow;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.internal.session.Backlog;
+import io.raftkv.raft.internal.session.Retries;
+import io.raftkv.raft.internal.session.Retries.AfterUnknown;
+import io.raftkv.raft.internal.transport.MembershipCodec;
+import io.raftkv.raft.internal.transport.proto.ClientProto.ClientRequest;
+import io.raftkv.raft.internal.transport.proto.ClientProto.ClientResponse;
 import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.raft.session.Backlog;
-import io.raftkv.raft.session.Retries;
-import io.raftkv.raft.session.Retries.AfterUnknown;
 import io.raftkv.raft.session.Session;
-import io.raftkv.raft.transport.MembershipCodec;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
-import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class RaftClient implements AutoCloseable {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout is " + timeout + ", but must be positive");
         }
-        DependencyVersions.checkWithLogging();
+        DependencyVersions.check();
         this.endpoints = new Endpoints(clusterId, addresses, security, timeout, firstAttemptTimeout);
         this.timeout = timeout;
         this.session = Session.withTimedAttempts(this::proposeOnce, timeout, Session.Clock.SYSTEM);

@@ -5,9 +5,13 @@ import io.raftkv.common.DependencyVersions;
 import io.raftkv.common.Payloads;
 import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.internal.node.LeaderTransfer;
+import io.raftkv.raft.internal.node.StateRunner;
+import io.raftkv.raft.internal.node.status.Fence;
+import io.raftkv.raft.internal.session.Backlog;
+import io.raftkv.raft.internal.transport.Addresses;
 import io.raftkv.raft.node.ApplyException;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
-import io.raftkv.raft.node.LeaderTransfer;
 import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftListener;
@@ -16,17 +20,13 @@ import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.node.StateRunner;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.node.VersionedState;
-import io.raftkv.raft.node.status.Fence;
-import io.raftkv.raft.session.Backlog;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.session.Session;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.raft.transport.Addresses;
 import io.raftkv.raft.transport.GrpcTransportConfig;
 import io.raftkv.raft.transport.ListenException;
 import io.raftkv.raft.transport.PeerSecurity;
@@ -115,7 +115,7 @@ public final class RaftServer implements AutoCloseable {
      * @throws IllegalArgumentException if the address is invalid
      */
     public static Builder builder(long clusterId, long id, String address, Path directory) {
-        DependencyVersions.checkWithLogging();
+        DependencyVersions.check();
         return new Builder(new ServerAssembly(new Identity(clusterId, id), address, directory));
     }
 

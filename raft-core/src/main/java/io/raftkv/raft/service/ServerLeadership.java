@@ -1,7 +1,7 @@
 package io.raftkv.raft.service;
 
+import io.raftkv.raft.internal.node.status.Fence;
 import io.raftkv.raft.node.RaftListener;
-import io.raftkv.raft.node.status.Fence;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.raft.node.StateRunner;
+import io.raftkv.raft.internal.node.StateRunner;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.session.Session;
 import java.util.Queue;

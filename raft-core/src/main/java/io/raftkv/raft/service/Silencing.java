@@ -1,6 +1,6 @@
 package io.raftkv.raft.service;
 
-import io.raftkv.raft.transport.proto.ClientProto.ChecksumResponse;
+import io.raftkv.raft.internal.transport.proto.ClientProto.ChecksumResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;

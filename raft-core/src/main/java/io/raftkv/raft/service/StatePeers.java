@@ -2,12 +2,12 @@ package io.raftkv.raft.service;
 
 import io.grpc.MethodDescriptor;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.PeerChannels;
+import io.raftkv.raft.internal.transport.proto.ClientProto.VersionsRequest;
+import io.raftkv.raft.internal.transport.proto.ClientProto.VersionsResponse;
+import io.raftkv.raft.internal.transport.proto.RaftStatesGrpc;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.transport.Addresses;
-import io.raftkv.raft.transport.PeerChannels;
-import io.raftkv.raft.transport.proto.ClientProto.VersionsRequest;
-import io.raftkv.raft.transport.proto.ClientProto.VersionsResponse;
-import io.raftkv.raft.transport.proto.RaftStatesGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

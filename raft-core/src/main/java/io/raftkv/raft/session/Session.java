@@ -2,9 +2,11 @@ package io.raftkv.raft.session;
 
 import io.raftkv.common.Payloads;
 import io.raftkv.common.SequenceNumbers;
+import io.raftkv.raft.internal.node.status.Fence;
+import io.raftkv.raft.internal.session.Backlog;
+import io.raftkv.raft.internal.session.Retries;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.node.status.Fence;
 import io.raftkv.raft.session.SessionFormat.Kind;
 import io.raftkv.raft.session.SessionFormat.Outcome;
 import io.raftkv.raft.session.SessionFormat.Reply;

@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.raft.internal.storage.Subdirectory;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,5 +1,7 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.IdentityFile;
 import java.io.IOException;
 import java.util.Optional;
 

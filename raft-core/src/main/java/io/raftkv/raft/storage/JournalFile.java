@@ -1,6 +1,12 @@
 package io.raftkv.raft.storage;
 
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.storage.CheckedBlock;
+import io.raftkv.raft.internal.storage.FileFormat;
+import io.raftkv.raft.internal.storage.Frame;
+import io.raftkv.raft.internal.storage.IdentityFile;
+import io.raftkv.raft.internal.storage.NewFile;
+import io.raftkv.raft.internal.storage.Sector;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

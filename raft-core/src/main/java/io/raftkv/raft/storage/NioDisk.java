@@ -1,6 +1,9 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import io.raftkv.common.Uninterrupted;
+import io.raftkv.raft.internal.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -36,7 +39,9 @@ public final class NioDisk implements Disk {
 
     private final FileAttribute<?>[] ofNewFiles;
 
-    NioDisk(Path root, FileAttribute<?>... ofNewFiles) {
+    /** @hidden */
+    @Internal
+    public NioDisk(Path root, FileAttribute<?>... ofNewFiles) {
         this(root, root, ofNewFiles);
     }
 
@@ -243,8 +248,13 @@ public final class NioDisk implements Disk {
                 + " file is locked). Stop that server, or give this one another directory (kv-server: --data-dir)");
     }
 
-    /** Keeps every file inside the directory, whatever its name (known bug snapshot-path-traversal). */
-    Path resolve(String path) {
+    /**
+     * Keeps every file inside the directory, whatever its name (known bug snapshot-path-traversal).
+     *
+     * @hidden
+     */
+    @Internal
+    public Path resolve(String path) {
         var base = root.toAbsolutePath().normalize();
         var resolved = base.resolve(path).normalize();
         if (!resolved.startsWith(base)) {

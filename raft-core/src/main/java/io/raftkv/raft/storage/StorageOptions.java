@@ -1,5 +1,7 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.raft.internal.storage.FreeSpace;
+
 /**
  * How the log is divided into files, and how much disk space is kept free.
  *

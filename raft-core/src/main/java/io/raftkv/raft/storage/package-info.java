@@ -1,6 +1,6 @@
 /**
  * The state that a server must keep across restarts (P Figure 2, persistent state), on disk: start at {@link
- * io.raftkv.raft.storage.RaftStorage}. All access to the file system passes through the small interface {@link
+ * io.raftkv.raft.internal.storage.RaftStorage}. All access to the file system passes through the small interface {@link
  * io.raftkv.raft.storage.Disk}, which the simulator replaces.
  *
  * <h2>The directory</h2>
@@ -33,7 +33,7 @@
  *
  * <ol>
  *   <li><b>A new file gets its name last.</b> It is written under a temporary name and fsynced, then renamed, and then
- *       its directory is fsynced ({@link io.raftkv.raft.storage.NewFile}). So a file that cannot be read under its final
+ *       its directory is fsynced ({@link io.raftkv.raft.internal.storage.NewFile}). So a file that cannot be read under its final
  *       name has been damaged, never merely interrupted.
  *   <li><b>A sector with fsynced bytes is not written again</b>, because a drive may destroy the whole sector (up to 4
  *       KiB) that it is writing when the power fails. Each batch of the log begins at a new sector. Only {@code vote}
@@ -72,7 +72,7 @@
  * <tr><td>truncation</td><td>1</td><td>64</td><td>first index to be deleted</td></tr>
  * <tr><td>start of the log</td><td>1</td><td>varies</td><td>cluster id, server id, 1 or during a reset 2, index and
  *     term of the last entry that the snapshot replaces; then the configuration as in an entry</td></tr>
- * <tr><td>manifest of a {@link io.raftkv.raft.storage.SnapshotInbox}</td><td>1</td><td>varies</td><td>1 or when the
+ * <tr><td>manifest of a {@link io.raftkv.raft.internal.storage.SnapshotInbox}</td><td>1</td><td>varies</td><td>1 or when the
  *     snapshot is complete 2, durable bytes, id, last included index; then the number of files in 4 bytes, and for each
  *     file its length in 8 bytes, the length of its name in 4, and its name</td></tr>
  * <tr><td>segment header</td><td>2</td><td>64</td><td>cluster id, server id, first index</td></tr>
@@ -132,7 +132,7 @@
  * <p>Damage stops the server with a message that names file, offset and entry. One case cannot be recognized: damage to
  * the last batch that was fsynced looks like a torn batch, because no later frame vouches for it. The same holds for
  * a last segment that was cut short, however many batches it has lost. If the state machine has applied one of these entries,
- * {@link io.raftkv.raft.storage.RaftStorage#recovered} notices.
+ * {@link io.raftkv.raft.internal.storage.RaftStorage#recovered} notices.
  *
  * <p>Finally recovery writes a new last segment with the entries that no durable index covers. These are the entries
  * that a killed process may not have fsynced, or that a failed fsync may have lost. In the new file each frame carries
@@ -143,7 +143,7 @@
  * A host of many groups keeps a directory as above for each replica, in {@code replicas/<group>-<server>}, and one
  * {@link io.raftkv.raft.storage.Journal} for all, in {@code journal/000000000000000001.journal} and so on. A replica's
  * directory also has the file {@code epoch}: a block of 64 bytes ({@code raftkv-e}, version 1) with group id, server id
- * and epoch. {@link io.raftkv.raft.storage.JournaledLog} explains it.
+ * and epoch. {@link io.raftkv.raft.internal.storage.JournaledLog} explains it.
  *
  * <p>A file of the journal begins with a block of 64 bytes ({@code raftkv-j}, version 1): cluster id, host id, the number
  * of the file, and the number of the first file that is still needed. Each fsync adds one record, at the next multiple

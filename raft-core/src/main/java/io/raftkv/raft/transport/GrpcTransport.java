@@ -7,8 +7,18 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.common.EventLoops;
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.internal.http2.Http2;
+import io.raftkv.raft.internal.transport.HostLookup;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.MessageDecoder;
+import io.raftkv.raft.internal.transport.PeerChannels;
+import io.raftkv.raft.internal.transport.PeerState;
+import io.raftkv.raft.internal.transport.PeerSurvey;
+import io.raftkv.raft.internal.transport.RoutedMessageCodec;
+import io.raftkv.raft.internal.transport.TransportContext;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,8 +55,8 @@ public final class GrpcTransport implements SharedTransport {
     private final EventLoops loops;
     private final TransportContext context;
     private final PeerTable peers;
-    private final FreightCodec codec;
-    private volatile @Nullable BiConsumer<Freight, Map<Long, Long>> freightReceiver;
+    private final RoutedMessageCodec codec;
+    private volatile @Nullable BiConsumer<RoutedMessage, Map<Long, Long>> routedReceiver;
     private volatile Receiver ownReceiver = Receiver.NONE;
     private volatile LongConsumer suspectListener = host -> {};
     private volatile Runnable ownMessageListener = () -> {};
@@ -71,7 +81,9 @@ public final class GrpcTransport implements SharedTransport {
         this(config, registry, hosts, new PeerChannels(config.security()), hex(config.self()));
     }
 
-    GrpcTransport(
+    /** @hidden */
+    @Internal
+    public GrpcTransport(
             GrpcTransportConfig config, MeterRegistry registry, HostLookup hosts, PeerChannels channels, String name) {
         this.config = config;
         this.channels = channels;
@@ -88,7 +100,7 @@ public final class GrpcTransport implements SharedTransport {
                 new AtomicReference<>(Introductions.NONE),
                 this::suspect);
         peers = new PeerTable(context);
-        codec = new FreightCodec(context.envelopes());
+        codec = new RoutedMessageCodec(context.envelopes());
     }
 
     /**
@@ -102,7 +114,7 @@ public final class GrpcTransport implements SharedTransport {
     }
 
     /**
-     * Starts a transport that carries only freight, between the hosts in {@link GrpcTransportConfig#peers}.
+     * Starts a transport that carries only routed messages, between the hosts in {@link GrpcTransportConfig#peers}.
      *
      * @throws ListenException if this server cannot listen on one of its addresses; the transport is then closed
      */
@@ -125,7 +137,7 @@ public final class GrpcTransport implements SharedTransport {
         ownReceiver = receiver;
         context.introductions().set(introductions);
         channels.speakFor(context);
-        var incoming = new IncomingStreams(context, peers, receiver, () -> freightReceiver);
+        var incoming = new IncomingStreams(context, peers, receiver, () -> routedReceiver);
         streams = incoming;
         for (var address : config.listenAddresses()) {
             listen(address, incoming);
@@ -163,15 +175,15 @@ public final class GrpcTransport implements SharedTransport {
     }
 
     @Override
-    public void carry(Freight freight) {
-        carry(freight, Map.of());
+    public void carry(RoutedMessage routed) {
+        carry(routed, Map.of());
     }
 
     @Override
-    public void carry(Freight freight, Map<Long, Long> nonces) {
-        var lanes = peers.find(freight.to());
+    public void carry(RoutedMessage routed, Map<Long, Long> nonces) {
+        var lanes = peers.find(routed.to());
         if (lanes != null) {
-            lanes.send(freight, nonces);
+            lanes.send(routed, nonces);
         }
     }
 
@@ -181,13 +193,13 @@ public final class GrpcTransport implements SharedTransport {
     }
 
     @Override
-    public void onFreight(Consumer<Freight> receiver) {
-        onFreightWithNonces((freight, nonces) -> receiver.accept(freight));
+    public void onRoutedMessage(Consumer<RoutedMessage> receiver) {
+        onRoutedMessageWithNonces((routed, nonces) -> receiver.accept(routed));
     }
 
     @Override
-    public void onFreightWithNonces(BiConsumer<Freight, Map<Long, Long>> receiver) {
-        freightReceiver = receiver;
+    public void onRoutedMessageWithNonces(BiConsumer<RoutedMessage, Map<Long, Long>> receiver) {
+        routedReceiver = receiver;
     }
 
     @Override

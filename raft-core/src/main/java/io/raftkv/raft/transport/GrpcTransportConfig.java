@@ -3,6 +3,8 @@ package io.raftkv.raft.transport;
 import static io.raftkv.raft.core.Invariants.require;
 
 import io.grpc.BindableService;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.PeerChannels;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

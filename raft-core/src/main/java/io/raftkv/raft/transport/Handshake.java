@@ -3,7 +3,9 @@ package io.raftkv.raft.transport;
 import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 
 import io.grpc.Status;
-import io.raftkv.raft.transport.proto.RaftProto;
+import io.raftkv.raft.internal.transport.Enumerations;
+import io.raftkv.raft.internal.transport.SendMethod;
+import io.raftkv.raft.internal.transport.proto.RaftProto;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,7 +10,16 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
-import io.raftkv.raft.transport.proto.RaftProto;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.CallerHello;
+import io.raftkv.raft.internal.transport.Enumerations;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.MalformedMessageException;
+import io.raftkv.raft.internal.transport.MessageDecoder;
+import io.raftkv.raft.internal.transport.RoutedMessageCodec;
+import io.raftkv.raft.internal.transport.SnapshotPartDecoder;
+import io.raftkv.raft.internal.transport.TransportContext;
+import io.raftkv.raft.internal.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
@@ -49,7 +58,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     private final PeerTable peers;
 
     private final Transport.Receiver receiver;
-    private final Supplier<@Nullable BiConsumer<Freight, Map<Long, Long>>> host;
+    private final Supplier<@Nullable BiConsumer<RoutedMessage, Map<Long, Long>>> host;
     private final ConcurrentMap<Key, IncomingStream> streams = new ConcurrentHashMap<>();
 
     /** @param host supplies the receiver of other groups' messages, or null while this server hosts none */
@@ -57,7 +66,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             TransportContext context,
             PeerTable peers,
             Transport.Receiver receiver,
-            Supplier<@Nullable BiConsumer<Freight, Map<Long, Long>>> host) {
+            Supplier<@Nullable BiConsumer<RoutedMessage, Map<Long, Long>>> host) {
         this.host = host;
         this.context = context;
         this.peers = peers;
@@ -183,10 +192,11 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     /** Passes a peer's message on if it is valid. */
     void receive(long peer, Lane lane, RaftProto.Envelope envelope) throws MalformedMessageException {
-        var freightReceiver = host.get();
-        boolean isFreight = envelope.getGroupId() != config.groupId() || envelope.hasHostHeartbeat();
-        if (freightReceiver != null && isFreight && envelope.getClusterId() == config.clusterId()) {
-            freightReceiver.accept(FreightCodec.decode(peer, config.self(), lane, envelope), envelope.getNoncesMap());
+        var routedReceiver = host.get();
+        boolean isRouted = envelope.getGroupId() != config.groupId() || envelope.hasHostHeartbeat();
+        if (routedReceiver != null && isRouted && envelope.getClusterId() == config.clusterId()) {
+            routedReceiver.accept(
+                    RoutedMessageCodec.decode(peer, config.self(), lane, envelope), envelope.getNoncesMap());
             return;
         }
         if (envelope.getClusterId() != config.clusterId()

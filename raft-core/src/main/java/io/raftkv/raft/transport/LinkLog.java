@@ -3,6 +3,8 @@ package io.raftkv.raft.transport;
 import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 
 import io.grpc.Status;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.Lane;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

@@ -1,5 +1,7 @@
 package io.raftkv.raft.transport;
 
+import io.raftkv.common.Internal;
+import io.raftkv.raft.internal.transport.Addresses;
 import java.net.InetSocketAddress;
 
 /** The transport cannot listen on one of its addresses. The message gives the address and the reason. */
@@ -8,7 +10,9 @@ public final class ListenException extends RuntimeException {
 
     private final InetSocketAddress address;
 
-    ListenException(InetSocketAddress address, Throwable cause) {
+    /** @hidden */
+    @Internal
+    public ListenException(InetSocketAddress address, Throwable cause) {
         super("cannot listen for peers on " + Addresses.print(address) + ": " + Addresses.reason(cause), cause);
         this.address = address;
     }

@@ -1,6 +1,9 @@
 package io.raftkv.raft.transport;
 
 import io.netty.util.concurrent.Future;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.TransportContext;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +76,9 @@ final class PeerLanes {
         snapshots.peerIsUp();
     }
 
-    /** Sends freight on its lane, or drops it. */
-    void send(Freight freight, Map<Long, Long> nonces) {
-        (freight instanceof Freight.OfSnapshot ? snapshots : consensus).send(freight, nonces);
+    /** Sends a routed message on its lane, or drops it. */
+    void send(RoutedMessage routed, Map<Long, Long> nonces) {
+        (routed instanceof RoutedMessage.OfSnapshot ? snapshots : consensus).send(routed, nonces);
     }
 
     /** The meters of a lane, for both directions. */

@@ -6,8 +6,13 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.raftkv.common.Backoff;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.RoutedMessageCodec;
+import io.raftkv.raft.internal.transport.SendMethod;
+import io.raftkv.raft.internal.transport.TransportContext;
+import io.raftkv.raft.internal.transport.proto.RaftProto;
 import io.raftkv.raft.transport.PeerMeters.DropReason;
-import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -82,9 +87,9 @@ final class PeerLink {
     private final long peer;
     private final Lane lane;
 
-    private record Queued(Freight freight, Map<Long, Long> nonces) {}
+    private record Queued(RoutedMessage routed, Map<Long, Long> nonces) {}
 
-    private final FreightCodec encoder;
+    private final RoutedMessageCodec encoder;
     private final PeerMeters meters;
     private final LinkLog linkLog;
     private final EventLoop loop;
@@ -122,7 +127,7 @@ final class PeerLink {
     PeerLink(Route route, Lane lane, BooleanSupplier failureIsNews) {
         this.peer = route.peer();
         this.lane = lane;
-        this.encoder = new FreightCodec(route.context().envelopes());
+        this.encoder = new RoutedMessageCodec(route.context().envelopes());
         this.loop = route.loop();
         this.ownAddress = route.ownAddress();
         this.context = route.context();
@@ -131,7 +136,7 @@ final class PeerLink {
         var config = context.config();
         queue = new SendQueue<>(
                 config.maxQueuedBytes(lane),
-                queued -> encoder.sizeOf(queued.freight())
+                queued -> encoder.sizeOf(queued.routed())
                         + (long) SharedTransport.NONCE_BYTES * queued.nonces().size());
         backoff = new Backoff(config.minBackoff(), config.maxBackoff());
         meters.gauge("connected", "1 if the peer accepts messages", this, link -> link.connected ? 1 : 0);
@@ -169,7 +174,7 @@ final class PeerLink {
     }
 
     /** Sends a message or drops it. Any thread may call it. */
-    void send(Freight message, Map<Long, Long> nonces) {
+    void send(RoutedMessage message, Map<Long, Long> nonces) {
         if (!connected) {
             meters.dropped(DropReason.UNCONNECTED);
             return;
@@ -394,7 +399,7 @@ final class PeerLink {
     }
 
     private void write(OutgoingStream open, Queued message) {
-        RaftProto.Envelope envelope = encoder.encode(message.freight(), message.nonces());
+        RaftProto.Envelope envelope = encoder.encode(message.routed(), message.nonces());
         int bytes = envelope.getSerializedSize();
         int maxBytes = context.config().maxMessageBytes();
         if (bytes <= maxBytes) {

@@ -7,6 +7,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.MalformedMessageException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

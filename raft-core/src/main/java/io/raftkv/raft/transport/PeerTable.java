@@ -3,6 +3,8 @@ package io.raftkv.raft.transport;
 import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 
 import io.netty.util.concurrent.Future;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.TransportContext;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -49,7 +49,7 @@ final class SendQueue<T> {
         return first.content();
     }
 
-    /** The size of the waiting messages, as {@link Encoder#sizeOf} counts it. */
+    /** The size of the waiting messages, as {@code Encoder.sizeOf} counts it. */
     long bytes() {
         return waitingBytes.get();
     }

@@ -15,19 +15,19 @@ public interface SharedTransport extends Transport {
     int NONCE_BYTES = 21;
 
     /**
-     * Sets the receiver of freight, before or after the start. Freight is dropped until then.
+     * Sets the receiver of routed messages, before or after the start. They are dropped until then.
      *
      * @param receiver called by any thread; must not block
      */
-    void onFreight(Consumer<Freight> receiver);
+    void onRoutedMessage(Consumer<RoutedMessage> receiver);
 
-    /** Like {@link #onFreight}, and also passes the nonces that were {@linkplain #carry(Freight, Map) sent with it}. */
-    default void onFreightWithNonces(BiConsumer<Freight, Map<Long, Long>> receiver) {
-        onFreight(freight -> receiver.accept(freight, Map.of()));
+    /** Like {@link #onRoutedMessage}, and also passes the nonces that were {@linkplain #carry(RoutedMessage, Map) sent with it}. */
+    default void onRoutedMessageWithNonces(BiConsumer<RoutedMessage, Map<Long, Long>> receiver) {
+        onRoutedMessage(routed -> receiver.accept(routed, Map.of()));
     }
 
     /**
-     * Sets who is told before each message that the transport's own group sends. Freight that is sent at that moment costs
+     * Sets who is told before each message that the transport's own group sends. A routed message that is sent at that moment costs
      * least, because both ends are awake anyway. A transport need not tell anyone.
      *
      * @param listener called by any thread; must not block
@@ -46,14 +46,14 @@ public interface SharedTransport extends Transport {
         return 0;
     }
 
-    /** Sends freight, with the guarantees of {@link Transport#send(io.raftkv.raft.core.Message)}. */
-    void carry(Freight freight);
+    /** Sends a routed message, with the guarantees of {@link Transport#send(io.raftkv.raft.core.Message)}. */
+    void carry(RoutedMessage routed);
 
     /**
      * Sends the message of a group with its sender's {@linkplain Transport#sendsNonces nonces}. If a transport drops them, hosted
      * replicas notice neither a lost disk nor a reused id.
      */
-    default void carry(Freight freight, Map<Long, Long> nonces) {
-        carry(freight);
+    default void carry(RoutedMessage routed, Map<Long, Long> nonces) {
+        carry(routed);
     }
 }

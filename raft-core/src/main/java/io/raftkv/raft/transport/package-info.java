@@ -6,7 +6,7 @@
  * messages, and one for snapshots. The peer's messages arrive on the streams that the peer opened. {@code raft.proto}
  * defines the protocol. Reading order: {@code PeerLanes}; {@code PeerLink} and {@code OutgoingStream} for sending
  * (queue, connection, reconnection); {@code IncomingStreams} for receiving (handshake, refusal); {@code MessageEncoder}
- * and {@code MessageDecoder}; {@code SnapshotPartEncoder} and {@code SnapshotPartDecoder}; {@code FreightCodec} for the messages of
+ * and {@code MessageDecoder}; {@code SnapshotPartEncoder} and {@code SnapshotPartDecoder}; {@code RoutedMessageCodec} for the messages of
  * other groups, which a {@link io.raftkv.raft.transport.SharedTransport} carries;
  * {@code TlsContexts} for
  * {@link io.raftkv.raft.transport.PeerSecurity}.

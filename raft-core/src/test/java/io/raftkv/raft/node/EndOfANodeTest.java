@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.core.RoleName;
-import io.raftkv.raft.node.status.RaftMetrics;
+import io.raftkv.raft.internal.node.status.RaftMetrics;
 import io.raftkv.raft.storage.NioDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

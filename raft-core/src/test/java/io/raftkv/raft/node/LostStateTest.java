@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.node.pipeline.Applier;
+import io.raftkv.raft.internal.node.pipeline.Applier;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;

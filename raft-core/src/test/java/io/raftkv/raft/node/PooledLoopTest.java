@@ -3,7 +3,7 @@ package io.raftkv.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftkv.raft.node.loop.LoopPools;
+import io.raftkv.raft.internal.node.loop.LoopPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;

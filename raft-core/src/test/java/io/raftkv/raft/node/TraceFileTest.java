@@ -9,7 +9,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.node.status.ObservedCore;
+import io.raftkv.raft.internal.node.status.ObservedCore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

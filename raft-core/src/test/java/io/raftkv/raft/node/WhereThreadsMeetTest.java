@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.node.loop.ThreadLoop;
+import io.raftkv.raft.internal.node.loop.ThreadLoop;
 import io.raftkv.raft.storage.NioDisk;
 import java.io.DataInput;
 import java.io.DataOutput;

@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.raft.internal.node.VersionSwitch;
+import io.raftkv.raft.internal.transport.TestAuthority;
 import io.raftkv.raft.node.ApplyException;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.OnDiskState;
 import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.VersionSwitch;
 import io.raftkv.raft.node.VersionedState;
 import io.raftkv.raft.session.FileSum;
 import io.raftkv.raft.session.Sum;
-import io.raftkv.raft.transport.TestAuthority;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

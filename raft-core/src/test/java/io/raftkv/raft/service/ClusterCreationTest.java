@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
+import io.raftkv.raft.internal.transport.TestAuthority;
 import io.raftkv.raft.session.Sum;
-import io.raftkv.raft.transport.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

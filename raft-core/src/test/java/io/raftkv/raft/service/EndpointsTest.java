@@ -2,8 +2,8 @@ package io.raftkv.raft.service;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.raft.internal.transport.proto.ClientProto.ClientRequest;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

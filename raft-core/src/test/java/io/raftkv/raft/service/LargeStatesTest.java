@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.transport.TestAuthority;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -15,7 +16,6 @@ import io.raftkv.raft.session.FileSum;
 import io.raftkv.raft.session.Session;
 import io.raftkv.raft.session.Sum;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.transport.TestAuthority;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

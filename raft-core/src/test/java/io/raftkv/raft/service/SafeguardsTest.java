@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.raft.internal.transport.Addresses;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.session.FileSum;
 import io.raftkv.raft.session.Sum;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.raft.transport.Addresses;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,15 +1,18 @@
 package io.raftkv.raft.storage;
 
-import static io.raftkv.raft.storage.StoredServer.SMALL_SEGMENTS;
-import static io.raftkv.raft.storage.StoredServer.all;
-import static io.raftkv.raft.storage.StoredServer.entries;
-import static io.raftkv.raft.storage.StoredServer.flipBit;
-import static io.raftkv.raft.storage.StoredServer.open;
-import static io.raftkv.raft.storage.StoredServer.store;
+import static io.raftkv.raft.internal.storage.StoredServer.SMALL_SEGMENTS;
+import static io.raftkv.raft.internal.storage.StoredServer.all;
+import static io.raftkv.raft.internal.storage.StoredServer.entries;
+import static io.raftkv.raft.internal.storage.StoredServer.flipBit;
+import static io.raftkv.raft.internal.storage.StoredServer.open;
+import static io.raftkv.raft.internal.storage.StoredServer.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Effects.Write;
+import io.raftkv.raft.internal.storage.FaultyDisk;
+import io.raftkv.raft.internal.storage.RaftStorage;
+import io.raftkv.raft.internal.storage.StoredServer;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,9 @@ import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.internal.transport.HostLookup;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.MessageArbitraries;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,13 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Servers with ids 1, 2, ... on free loopback ports, each a transport and what it has received. Closes them all. */
-final class TestServers implements AutoCloseable {
+public final class TestServers implements AutoCloseable {
 
-    static final long CLUSTER = 0x88ab;
-    static final long GROUP = 1;
+    public static final long CLUSTER = 0x88ab;
+    public static final long GROUP = 1;
 
     /** A running transport, what it received, and its meters. Of these, those of consensus unless another lane is named. */
-    record Server(
+    public record Server(
             long id,
             GrpcTransport transport,
             Queue<Message> received,
@@ -41,7 +44,7 @@ final class TestServers implements AutoCloseable {
             return gauge(Lane.CONSENSUS, name, peer);
         }
 
-        double gauge(Lane lane, String name, long peer) {
+        public double gauge(Lane lane, String name, long peer) {
             return registry.get("raft.transport." + name)
                     .tag("peer", Long.toHexString(peer))
                     .tag("lane", lane.toString())
@@ -49,11 +52,11 @@ final class TestServers implements AutoCloseable {
                     .value();
         }
 
-        double count(String name, long peer, String... tags) {
+        public double count(String name, long peer, String... tags) {
             return count(Lane.CONSENSUS, name, peer, tags);
         }
 
-        double count(Lane lane, String name, long peer, String... tags) {
+        public double count(Lane lane, String name, long peer, String... tags) {
             return registry.get("raft.transport." + name)
                     .tag("peer", Long.toHexString(peer))
                     .tag("lane", lane.toString())
@@ -62,14 +65,14 @@ final class TestServers implements AutoCloseable {
                     .count();
         }
 
-        double refusedStreams(String reason) {
+        public double refusedStreams(String reason) {
             var counter = registry.find("raft.transport.refused.streams")
                     .tag("reason", reason)
                     .counter();
             return counter == null ? 0 : counter.count();
         }
 
-        boolean isConnectedTo(long peer) {
+        public boolean isConnectedTo(long peer) {
             return isConnectedTo(Lane.CONSENSUS, peer);
         }
 
@@ -85,32 +88,32 @@ final class TestServers implements AutoCloseable {
     private final Map<Long, List<InetSocketAddress>> addresses = new HashMap<>();
     private final List<Server> running = new ArrayList<>();
 
-    TestServers(int count) {
+    public TestServers(int count) {
         for (long id = 1; id <= count; id++) {
             addresses.put(id, List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.pick())));
         }
     }
 
-    InetSocketAddress address(long id) {
+    public InetSocketAddress address(long id) {
         return addresses.get(id).getFirst();
     }
 
-    GrpcTransportConfig config(long id) {
+    public GrpcTransportConfig config(long id) {
         var peers = new HashMap<>(addresses);
         peers.remove(id);
         return GrpcTransportConfig.of(CLUSTER, GROUP, id, addresses.get(id), peers);
     }
 
-    Server start(long id) {
+    public Server start(long id) {
         return start(id, config -> config);
     }
 
-    Server start(long id, UnaryOperator<GrpcTransportConfig> change) {
+    public Server start(long id, UnaryOperator<GrpcTransportConfig> change) {
         return start(change.apply(config(id)), message -> {});
     }
 
     /** Starts a server that finds its peers in its own way. */
-    Server startWithHosts(GrpcTransportConfig config, HostLookup hosts) {
+    public Server startWithHosts(GrpcTransportConfig config, HostLookup hosts) {
         return start(config, hosts, message -> {});
     }
 
@@ -134,7 +137,7 @@ final class TestServers implements AutoCloseable {
         return server;
     }
 
-    static Transport.Receiver receiver(Consumer<Message> messages, Consumer<SnapshotPart> parts) {
+    public static Transport.Receiver receiver(Consumer<Message> messages, Consumer<SnapshotPart> parts) {
         return new Transport.Receiver() {
             @Override
             public void receive(Message message) {
@@ -148,13 +151,13 @@ final class TestServers implements AutoCloseable {
         };
     }
 
-    void stop(Server server) {
+    public void stop(Server server) {
         server.transport().close();
         running.remove(server);
     }
 
     /** Waits until each of the servers has reached all the others, on both lanes. */
-    static void awaitConnected(Server... servers) {
+    public static void awaitConnected(Server... servers) {
         await().untilAsserted(() -> {
             for (var from : servers) {
                 for (var to : servers) {
@@ -169,12 +172,12 @@ final class TestServers implements AutoCloseable {
     }
 
     /** A heartbeat that is told from others by its round. */
-    static AppendEntries heartbeat(long from, long to, long round) {
+    public static AppendEntries heartbeat(long from, long to, long round) {
         return new AppendEntries(from, to, 1, LogPosition.ORIGIN, List.of(), 0, round);
     }
 
     /** Bytes of a snapshot, which are told from others by their offset. */
-    static SnapshotPart.Chunk chunk(long from, long to, long offset, int bytes) {
+    public static SnapshotPart.Chunk chunk(long from, long to, long offset, int bytes) {
         var data = ByteBuffer.allocate(bytes).putInt(0, (int) offset);
         return new SnapshotPart.Chunk(from, to, 7, offset, MessageArbitraries.checksum(data), data);
     }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.internal.transport.Addresses;
+import io.raftkv.raft.internal.transport.Envelopes;
+import io.raftkv.raft.internal.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.MessageEncoder;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.raft.sim.Damage;
+import io.raftkv.raft.sim.internal.Damage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.interleaving.ManualEventLoop;
 import io.raftkv.interleaving.Race;
+import io.raftkv.raft.internal.transport.Lane;
+import io.raftkv.raft.internal.transport.TransportContext;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,7 @@ class PeerLinkInterleavingTest {
             var context = new TransportContext(config, registry, null, null, null, null, null, null, null);
             var link = new PeerLink(new PeerLink.Route(2, loop, () -> "", context), Lane.values()[0], () -> false);
             markConnected(link);
-            var message = new Freight.Heartbeat(1, 2, List.of());
+            var message = new RoutedMessage.Heartbeat(1, 2, List.of());
             race.thread(() -> link.send(message, Map.of()), loop::runDue);
             race.thread(() -> link.send(message, Map.of()), loop::runDue);
             race.atEnd(() -> assertThat(link)

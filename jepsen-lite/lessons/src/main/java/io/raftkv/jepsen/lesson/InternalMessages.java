@@ -7,7 +7,7 @@ import io.raftkv.raft.core.ForwardedRead;
 import io.raftkv.raft.core.ForwardedReadResponse;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.sim.Link;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
@@ -58,7 +58,7 @@ final class InternalMessages {
         Map<Link, News> known = new HashMap<>();
         var messages = new ArrayList<Step.Message>();
         for (Trace.Event event : events) {
-            if (event instanceof Trace.Event.Delivered(long time, Parcel.OfMessage(Message message))) {
+            if (event instanceof Trace.Event.Delivered(long time, Packet.OfMessage(Message message))) {
                 var link = new Link(message.from(), message.to());
                 String text = known.computeIfAbsent(link, unused -> new News()).in(message);
                 if (!text.isEmpty()) {

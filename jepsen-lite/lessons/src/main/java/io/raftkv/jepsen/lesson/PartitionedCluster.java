@@ -1,9 +1,9 @@
 package io.raftkv.jepsen.lesson;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.raftkv.jepsen.sim.HostedStore;
-import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.sim.internal.HostedStore;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.host.HostConfig;

@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.lesson;
 
-import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import io.raftkv.raft.node.RaftNode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.UnsuitableEventException;
-import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.raft.sim.Simulation;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.raftkv.jepsen.lesson;
 
 import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedServers;
+import io.raftkv.jepsen.sim.internal.SimulatedServers;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
-import io.raftkv.raft.sim.Partitions;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Trace;
+import io.raftkv.raft.sim.internal.Partitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

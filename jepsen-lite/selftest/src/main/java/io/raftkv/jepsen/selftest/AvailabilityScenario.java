@@ -2,7 +2,7 @@ package io.raftkv.jepsen.selftest;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.SimulatedCluster;

@@ -10,9 +10,9 @@ import io.raftkv.client.proto.v3electionpb.CampaignResponse;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
 import io.raftkv.client.proto.v3electionpb.LeaderRequest;
 import io.raftkv.jepsen.sim.invariant.StablePeriod;
-import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -6,7 +6,7 @@ import io.raftkv.client.Lease;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.jepsen.selftest.ClientScenario.Script;
 import io.raftkv.jepsen.sim.machine.CallFaults;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

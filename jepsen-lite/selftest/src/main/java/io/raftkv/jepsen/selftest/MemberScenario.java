@@ -18,7 +18,7 @@ import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedChange;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedNetwork;
 import java.time.Duration;
@@ -160,7 +160,7 @@ final class MemberScenario {
     /** Cuts off the leader before the change reaches it, or while it makes the change. */
     private void loseLeader(long leader, CompletableFuture<?> response) {
         SimulatedNetwork network = cluster.network();
-        network.hold(parcel -> parcel instanceof Parcel.OfMessage(var message)
+        network.hold(packet -> packet instanceof Packet.OfMessage(var message)
                 && (asksLeader ? carriesChange(message) : message instanceof ForwardedChange));
         tested.simulation().runUntil(() -> response.isDone() || !network.held().isEmpty(), ScenarioCluster.TIMEOUT);
         if (asksLeader && random.nextBoolean()) {

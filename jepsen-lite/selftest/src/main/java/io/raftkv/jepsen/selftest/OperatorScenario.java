@@ -35,7 +35,7 @@ import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.sequence.ScenarioFailure;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import io.raftkv.server.backup.command.Kvutl;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

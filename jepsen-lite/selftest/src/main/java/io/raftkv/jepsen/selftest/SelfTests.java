@@ -3,19 +3,19 @@ package io.raftkv.jepsen.selftest;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.etcd.EtcdWorlds;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.Program;
-import io.raftkv.jepsen.run.Examination;
-import io.raftkv.jepsen.run.Extension;
+import io.raftkv.jepsen.process.internal.ProcessTestGenerator;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Extension;
 import io.raftkv.jepsen.sequence.worker.SequenceKind;
 import io.raftkv.jepsen.sequence.worker.Worker;
 import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedServers;
-import io.raftkv.jepsen.sim.SimulatedStage;
+import io.raftkv.jepsen.sim.internal.SimulatedServers;
+import io.raftkv.jepsen.sim.internal.SimulatedStage;
 import io.raftkv.raft.sim.CrashScenario;
 import io.raftkv.raft.sim.Simulation;
 import java.util.LinkedHashMap;
@@ -81,7 +81,7 @@ public final class SelfTests implements Extension {
             when SelfTest.OPERATOR.isSelected(plan.spec()) && !allowsOperator(plan, options) ->
                 throw new HarnessException(
                         "the check operator needs three of this project's servers behind proxies, the workload store, and only faults among "
-                                + String.join(", ", ProcessDraw.OF_REAL_PARTS));
+                                + String.join(", ", ProcessTestGenerator.OF_REAL_PARTS));
             case EtcdWorlds.Recovered(var servers, var run, var options)
             when allowsOperator(run.plan(), options) -> {
                 run.progress().accept("checking " + SelfTest.OPERATOR.description());
@@ -98,7 +98,7 @@ public final class SelfTests implements Extension {
                 && plan.spec().workload().equals("store")
                 && plan.spec().nodes() == 3
                 && plan.schedule().steps().stream()
-                        .allMatch(step -> ProcessDraw.OF_REAL_PARTS.contains(step.nemesis()));
+                        .allMatch(step -> ProcessTestGenerator.OF_REAL_PARTS.contains(step.nemesis()));
     }
 
     private static List<Finding> onCluster(

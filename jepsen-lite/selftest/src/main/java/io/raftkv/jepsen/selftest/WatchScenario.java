@@ -11,7 +11,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.jepsen.selftest.ClientScenario.Script;
 import io.raftkv.jepsen.sim.machine.CallFaults;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.raftkv.client.Txn;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.jepsen.selftest.ClientScenario.Script;
 import io.raftkv.jepsen.sim.machine.CallFaults;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.TlsConfig;
-import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.common.tls.SelfSigned;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.ServerCommand;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.sequence;
 
-import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.common.FreePorts;
+import io.raftkv.jepsen.net.ProxyNetwork;
 import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.server.faults.Proxy;
 import io.raftkv.server.faults.Wire;

@@ -196,7 +196,7 @@ final class BlindMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.pipeline.Applier",
+                            "internal.node.pipeline.Applier",
                             "    waiting.add(batch.waiting().get(i));\n                }",
                             "}\n                waiting.add(batch.waiting().get(i));")),
             // A member restarts from a store whose last batch had several entries, or receives a snapshot of such a

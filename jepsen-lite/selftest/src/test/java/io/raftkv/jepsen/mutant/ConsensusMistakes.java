@@ -82,7 +82,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.snapshot.OutgoingSnapshots",
+                            "internal.node.snapshot.OutgoingSnapshots",
                             "listener.report(new Input.SnapshotTransferEnded(transfer.request()));",
                             "if (transfer.isComplete()) {\n"
                                     + " listener.report(new Input.SnapshotTransferEnded(transfer.request()));\n"
@@ -94,7 +94,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "storage.SegmentedLog",
+                            "internal.storage.SegmentedLog",
                             "summary.truncate(fromIndex);\n        durableIndex = lastIndex();",
                             "summary.truncate(fromIndex);")),
             // A server refuses to start, because its state machine is ahead of its log. Its disk is slow, the store
@@ -104,7 +104,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.pipeline.EffectDispatcher",
+                            "internal.node.pipeline.EffectDispatcher",
                             "Math.min(commitIndex, parts.unfinishedWrites.lastIndexNotCovered())",
                             "commitIndex")),
             // A client repeats a write that takes effect later, so it takes effect twice. The leader is slow or cut
@@ -114,7 +114,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.request.PendingProposals",
+                            "internal.node.request.PendingProposals",
                             "new RaftException.OutcomeUnknown(\"no answer",
                             "new RaftException.NoLeader(\"no answer")),
             // A server fails when a follower needs an entry that should still be there, and does not start again. Its
@@ -124,7 +124,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "storage.SegmentList",
+                            "internal.storage.SegmentList",
                             "segments.getFirst().lastIndex() <= index",
                             "segments.getFirst().firstIndex() <= index")),
             // The cluster commits nothing and elects nobody else for as long as a link fault lasts: the leader can
@@ -171,7 +171,7 @@ final class ConsensusMistakes {
                     "reads that were answered still count as waiting",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.request.PendingReads", "size -= granted.reads().size();", "")),
+                    ofCore("internal.node.request.PendingReads", "size -= granted.reads().size();", "")),
             // The cluster never elects a leader again. One of two members leads and is removed, and loses its
             // connection or crashes after it has appended the last step of the change and before the other member has
             // received it.
@@ -193,35 +193,41 @@ final class ConsensusMistakes {
                     "a received snapshot that is not needed any more blocks all later ones",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.pipeline.EffectDispatcher", "parts.snapshots.notNeeded(request);", "")),
+                    ofCore("internal.node.pipeline.EffectDispatcher", "parts.snapshots.notNeeded(request);", "")),
             // The leader fails while it brings a follower up to date. It was restarted, so it reads the entries from
             // its log, and clients are writing.
             Mutant.of(
                     "a server reads entries from its log file that it has not written yet",
                     Trial.DRAWN,
                     1,
-                    ofCore("storage.SegmentedLog", "if (to > durableIndex) {\n            flush();\n        }", "")),
+                    ofCore(
+                            "internal.storage.SegmentedLog",
+                            "if (to > durableIndex) {\n            flush();\n        }",
+                            "")),
             // The data of a member differs from that of the others, or the member fails. It still had entries to
             // apply when it installed a snapshot.
             Mutant.of(
                     "the entries before a snapshot are applied again after it",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.pipeline.Applier", "gathered.clear();", "")),
+                    ofCore("internal.node.pipeline.Applier", "gathered.clear();", "")),
             // A client waits for an answer for ever. There is no leader, an earlier request has timed out, and no
             // client sends another write to this server.
             Mutant.of(
                     "only the first of several waiting proposals times out",
                     Trial.DRAWN,
                     1,
-                    ofCore("node.request.PendingProposals", "expireAt = Math.min(expireAt, next.deadline());", "")),
+                    ofCore(
+                            "internal.node.request.PendingProposals",
+                            "expireAt = Math.min(expireAt, next.deadline());",
+                            "")),
             // Reads get no answer. The leader has changed while they waited for it.
             Mutant.of(
                     "reads that were sent to a lost leader are forgotten",
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.request.PendingReads",
+                            "internal.node.request.PendingReads",
                             "asked.values().forEach(lost -> waiting.addAll(lost.reads()));",
                             "")),
             // Reads time out in a healthy cluster. The message to the leader, or its answer, was lost.
@@ -230,7 +236,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "node.request.PendingReads",
+                            "internal.node.request.PendingReads",
                             "Math.min(now + retryNanos, reads.getFirst().deadline())",
                             "reads.getFirst().deadline()")),
             // A server refuses to start, because its log is incomplete. It crashes while it replaces its log by one
@@ -240,7 +246,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "storage.LogReset",
+                            "internal.storage.LogReset",
                             "new LogStart(LogStart.Stage.RESETTING, snapshot).write(disk, identity);",
                             "")));
 

@@ -22,25 +22,25 @@ final class DrilledMistakes {
             bug(
                     "inbox closed after install",
                     "raft-core",
-                    "raft.node.snapshot.SnapshotLoop",
+                    "raft.internal.node.snapshot.SnapshotLoop",
                     "incoming.reopen();",
                     "incoming.close();"),
             bug(
                     "durable index survives truncation",
                     "raft-core",
-                    "raft.storage.SegmentedLog",
+                    "raft.internal.storage.SegmentedLog",
                     "summary.truncate(fromIndex);\n" + "        durableIndex = lastIndex();",
                     "summary.truncate(fromIndex);"),
             bug(
                     "compaction drops later configurations",
                     "raft-core",
-                    "raft.storage.LogSummary",
+                    "raft.internal.storage.LogSummary",
                     "entry -> entry.index() <= snapshot.lastIncluded().index());",
                     "entry -> entry.index() <= lastIndex);"),
             bug(
                     "rejection hint off by one",
                     "raft-core",
-                    "raft.transport.MessageDecoder",
+                    "raft.internal.transport.MessageDecoder",
                     "if (hint.index() > prevLogIndex) {",
                     "if (hint.index() >= prevLogIndex) {"),
             bug(
@@ -122,7 +122,7 @@ final class DrilledMistakes {
             bug(
                     "current file not synced",
                     "raft-core",
-                    "raft.storage.CurrentFile",
+                    "raft.internal.storage.CurrentFile",
                     "file.force();\n" + "        }",
                     "}"),
             bug(
@@ -166,13 +166,13 @@ final class DrilledMistakes {
             bug(
                     "heartbeat ack overtakes fsync",
                     "raft-core",
-                    "raft.node.pipeline.EffectDispatcher",
+                    "raft.internal.node.pipeline.EffectDispatcher",
                     "effects.writes().isEmpty() && unfinishedWrites.isEmpty();",
                     "effects.writes().isEmpty();"),
             bug(
                     "proposals resent to next leader",
                     "raft-core",
-                    "raft.node.request.PendingProposals",
+                    "raft.internal.node.request.PendingProposals",
                     "for (Pending<R> lost : handed.values()) {\n"
                             + "            fail(lost, new RaftException.OutcomeUnknown(\"the leader was lost before it answered the proposal\"));\n"
                             + "        }",
@@ -180,7 +180,7 @@ final class DrilledMistakes {
             bug(
                     "no epoch on truncate",
                     "raft-core",
-                    "raft.storage.JournaledLog",
+                    "raft.internal.storage.JournaledLog",
                     "write instanceof Effects.Write.Truncate || write instanceof Effects.Write.Reset",
                     "write instanceof Effects.Write.Reset"),
             bug(

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Runner;
+import io.raftkv.jepsen.run.internal.Runner;
 import io.raftkv.jepsen.sequence.worker.SequenceKind;
 import io.raftkv.jepsen.sequence.worker.Worker;
 import io.raftkv.raft.mistake.Replacement;

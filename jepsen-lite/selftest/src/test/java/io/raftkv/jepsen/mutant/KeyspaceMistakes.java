@@ -20,7 +20,7 @@ final class KeyspaceMistakes {
                     trial("none").seconds(4),
                     1,
                     ofCore(
-                            "node.interceptor.Interceptors",
+                            "internal.node.interceptor.Interceptors",
                             "pacing.quiesces(now, isBusy || !space.takesWrites() || lag.withholdsAck())",
                             "false")),
             Mutant.of(
@@ -50,7 +50,7 @@ final class KeyspaceMistakes {
                             "suffer(keyspace, whyItIsAbsent().stored(), now);",
                             "site.create(replica);"),
                     ofCore(
-                            "node.interceptor.WipedServerGuard",
+                            "internal.node.interceptor.WipedServerGuard",
                             "participants.addOwnNonce(new SecureRandom().nextLong());",
                             "")),
             Mutant.of(

@@ -26,7 +26,7 @@ final class ModuleMistakes {
             bug(
                     "proposals sent to a lost leader are sent again to the next one",
                     "raft-core",
-                    "raft.node.request.PendingProposals",
+                    "raft.internal.node.request.PendingProposals",
                     "        for (Pending<R> lost : handed.values()) {\n"
                             + "            fail(lost, new RaftException.OutcomeUnknown(\"the leader was lost before it answered the proposal\"));\n"
                             + "        }\n",
@@ -34,13 +34,13 @@ final class ModuleMistakes {
             bug(
                     "truncating the log leaves the durable index at the old end",
                     "raft-core",
-                    "raft.storage.SegmentedLog",
+                    "raft.internal.storage.SegmentedLog",
                     "        summary.truncate(fromIndex);\n" + "        durableIndex = lastIndex();\n",
                     "        summary.truncate(fromIndex);\n"),
             bug(
                     "truncating a journaled log does not begin a new epoch",
                     "raft-core",
-                    "raft.storage.JournaledLog",
+                    "raft.internal.storage.JournaledLog",
                     "write instanceof Effects.Write.Truncate || write instanceof Effects.Write.Reset",
                     "write instanceof Effects.Write.Reset"),
             bug(
@@ -55,7 +55,7 @@ final class ModuleMistakes {
             bug(
                     "entries go on the wire with the term of the message instead of their own",
                     "raft-core",
-                    "raft.transport.MessageEncoder",
+                    "raft.internal.transport.MessageEncoder",
                     ".setTerm(entry.term())",
                     ".setTerm(message.term())"),
             bug(

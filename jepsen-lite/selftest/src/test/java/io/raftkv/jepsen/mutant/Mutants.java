@@ -63,7 +63,7 @@ final class Mutants {
                     Trial.of("register", "partition-half+kill"),
                     5,
                     ofCore(
-                            "node.pipeline.Applier",
+                            "internal.node.pipeline.Applier",
                             "!holdsReaders && next.readIndex() <= appliedIndex",
                             "!holdsReaders")),
             Mutant.of(Mistakes.LEASE_TOO_LONG, Trial.of("register", "slow-leader.txt"), 10)
@@ -124,17 +124,17 @@ final class Mutants {
                             Trial.of("append", "primaries+slow-link"),
                             10,
                             ofCore(
-                                    "node.request.ClientRequests",
+                                    "internal.node.request.ClientRequests",
                                     "if (loss == LeaderTracker.Loss.STEPPED_DOWN) {",
                                     "{"),
-                            ofCore("node.request.PendingProposals", LOSES_LEADER, "held.add(lost);"))
+                            ofCore("internal.node.request.PendingProposals", LOSES_LEADER, "held.add(lost);"))
                     .foundBy(3),
             Mutant.of(
                             "proposals sent to a lost leader are reported as failed",
                             Trial.of("append", "primaries+slow-link"),
                             10,
                             ofCore(
-                                    "node.request.PendingProposals",
+                                    "internal.node.request.PendingProposals",
                                     LOSES_LEADER,
                                     "fail(lost, new RaftException.NoLeader(\"lost\"));"))
                     .foundBy(2),

@@ -25,7 +25,7 @@ final class RandomFileBugs {
                     1,
                     new Replacement(
                             "raft-core",
-                            "io.raftkv.raft.node.pipeline.ApplyQueue",
+                            "io.raftkv.raft.internal.node.pipeline.ApplyQueue",
                             "fetching = false;\n        if (!installing && !entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {",
                             "if (!installing && !entries.isEmpty() && entries.getFirst().index() == handedOver + 1) {\n            fetching = false;")),
             // An unused token stays valid sixty times as long as --auth-token-ttl says.
@@ -120,7 +120,7 @@ final class RandomFileBugs {
                     1,
                     new Replacement(
                             "raft-core",
-                            "io.raftkv.raft.transport.PeerChannels",
+                            "io.raftkv.raft.internal.transport.PeerChannels",
                             "PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS",
                             "PING_TIMEOUT.toNanos(), TimeUnit.MILLISECONDS")),
             // A read reaches a server that no longer leads. The follower misses the refusal, or jumps to a false term
@@ -153,7 +153,7 @@ final class RandomFileBugs {
                     1,
                     new Replacement(
                             "raft-core",
-                            "io.raftkv.raft.http2.Stream",
+                            "io.raftkv.raft.internal.http2.Stream",
                             "left + length >= readyBelowBytes",
                             "left + length > readyBelowBytes")),
             // After a disk or state machine failure, requests fail with a Stopped whose getCause() is null, so callers

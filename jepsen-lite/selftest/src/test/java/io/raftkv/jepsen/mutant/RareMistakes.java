@@ -24,7 +24,7 @@ final class RareMistakes {
                             Trial.DRAWN,
                             1,
                             ofCore(
-                                    "storage.TruncationMarker",
+                                    "internal.storage.TruncationMarker",
                                     "disk.forceDirectory(Segment.DIRECTORY);\n        disk.delete(PATH);",
                                     "disk.delete(PATH);"))
                     .foundBy(502),
@@ -32,7 +32,7 @@ final class RareMistakes {
                             "recovery finishes a truncation, and leaves its marker behind",
                             Trial.DRAWN,
                             1,
-                            ofCore("storage.LogRecovery", "TruncationMarker.remove(disk);", ""))
+                            ofCore("internal.storage.LogRecovery", "TruncationMarker.remove(disk);", ""))
                     .foundBy(102),
             Mutant.of(
                             "a client stays with a server that has no leader",
@@ -67,7 +67,7 @@ final class RareMistakes {
                             "the store renames a file that it has not fsynced",
                             Trial.DRAWN,
                             1,
-                            ofCore("storage.CurrentFile", "file.force();", ""))
+                            ofCore("internal.storage.CurrentFile", "file.force();", ""))
                     .foundBy(4),
             Mutant.of(
                     "a leader grants a follower's read without a round, although the two are no majority",
@@ -91,7 +91,7 @@ final class RareMistakes {
                     Trial.of("register", "none").seconds(1),
                     1,
                     ofCore(
-                            "transport.MessageEncoder",
+                            "internal.transport.MessageEncoder",
                             ".setRound(m.round())\n                        .setMatchIndex",
                             ".setMatchIndex")),
             Mutant.of(

@@ -2,8 +2,8 @@ package io.raftkv.jepsen.mutant;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
-import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.TestGenerator;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class RunInside implements BiFunction<Trial, Long, List<String>> {
     @Override
     public List<String> apply(Trial trial, Long seed) {
         var spec = trial.isDrawn()
-                ? new Draw(null, null).test(seed)
+                ? new TestGenerator(null, null).test(seed)
                 : TestSpec.of(trial.workload(), trial.isDirected() ? "none" : trial.faults(), seed)
                         .nodes(trial.nodes())
                         .time(Duration.ofSeconds(trial.seconds()));

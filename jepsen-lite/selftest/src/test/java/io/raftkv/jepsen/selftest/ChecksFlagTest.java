@@ -20,7 +20,8 @@ class ChecksFlagTest {
         assertThat(run("list")).isZero();
         assertThat(out.toString(UTF_8)).contains("crash-points", "catch-up");
 
-        assertThat(run("run", "--time=3s", "--checks=catch-up", "--report=" + directory)).isZero();
+        assertThat(run("run", "--time=3s", "--checks=catch-up", "--report=" + directory))
+                .isZero();
         assertThat(directory.resolve("junit.xml")).content().contains("good: catch-up", "--checks catch-up");
         assertThat(run("run", "--time=3s", "--checks=operator")).isEqualTo(2);
         assertThat(run("run", "--time=3s", "--checks=ketchup")).isEqualTo(2);

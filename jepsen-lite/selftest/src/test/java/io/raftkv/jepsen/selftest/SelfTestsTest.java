@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.RunFile;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.internal.RunFile;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;

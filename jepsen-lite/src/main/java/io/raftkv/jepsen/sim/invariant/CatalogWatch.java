@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.sim.invariant;
 
-import io.raftkv.jepsen.run.KeyspaceTally;
+import io.raftkv.jepsen.run.internal.KeyspaceTally;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Keyspace;

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.sim.invariant;
 
 import io.raftkv.raft.core.ForwardedRead;
 import io.raftkv.raft.core.ForwardedReadResponse;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import java.util.HashMap;
@@ -30,13 +30,13 @@ public final class ReadIndexWatch {
     /** Watches from now on. An index that is too low ends the run with an {@link AssertionError}. */
     public static void watch(Simulation simulation, SimulatedCluster<?> cluster) {
         var watch = new ReadIndexWatch(simulation, cluster);
-        cluster.network().observe((parcel, arrival) -> watch.note(parcel));
+        cluster.network().observe((packet, arrival) -> watch.note(packet));
     }
 
-    private void note(Parcel parcel) {
-        if (parcel instanceof Parcel.OfMessage(ForwardedRead read)) {
+    private void note(Packet packet) {
+        if (packet instanceof Packet.OfMessage(ForwardedRead read)) {
             committed.computeIfAbsent(new Read(read.from(), read.readId()), any -> highestCommitIndex());
-        } else if (parcel instanceof Parcel.OfMessage(ForwardedReadResponse.Granted granted)) {
+        } else if (packet instanceof Packet.OfMessage(ForwardedReadResponse.Granted granted)) {
             long needed = committed.getOrDefault(new Read(granted.to(), granted.readId()), 0L);
             if (granted.readIndex() < needed) {
                 simulation.schedule(0, () -> {

@@ -4,7 +4,7 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Link;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import java.time.Duration;
@@ -57,11 +57,11 @@ public final class StablePeriod {
      * Notes what can leave a proposal without its result. Even good links reorder messages, which TCP does not, and a
      * leader drops proposals that were overtaken. A follower does not apply the entries that a snapshot contains.
      */
-    private void noteHarm(Parcel parcel, long arrival) {
-        if (parcel instanceof Parcel.OfSnapshot) {
-            harmedUntil.merge(new Link(parcel.from(), parcel.to()), arrival + HARM_NANOS, Math::max);
-        } else if (parcel instanceof Parcel.OfMessage(ForwardedProposals proposals)) {
-            var link = new Link(parcel.from(), parcel.to());
+    private void noteHarm(Packet packet, long arrival) {
+        if (packet instanceof Packet.OfSnapshot) {
+            harmedUntil.merge(new Link(packet.from(), packet.to()), arrival + HARM_NANOS, Math::max);
+        } else if (packet instanceof Packet.OfMessage(ForwardedProposals proposals)) {
+            var link = new Link(packet.from(), packet.to());
             long last = lastProposals.merge(link, arrival, Math::max);
             if (arrival < last) {
                 harmedUntil.merge(link, last + HARM_NANOS, Math::max);

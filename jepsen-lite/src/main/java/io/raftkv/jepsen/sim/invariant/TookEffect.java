@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.sim.invariant;
 
-import io.raftkv.jepsen.nemesis.FaultTraits;
+import io.raftkv.jepsen.nemesis.internal.FaultTraits;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;

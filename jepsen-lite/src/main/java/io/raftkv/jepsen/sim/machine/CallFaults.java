@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.sim.machine;
 
-import io.raftkv.common.Internal;
 import java.time.Duration;
 
 /**
@@ -10,7 +9,6 @@ import java.time.Duration;
  * @param responses the connection is reset when the server sends anything after so many responses
  * @param delayNanos how long responses are on their way
  */
-@Internal
 public record CallFaults(long lifetimeNanos, long responses, long delayNanos) {
     private static final long UNLIMITED = Long.MAX_VALUE;
 

@@ -56,7 +56,7 @@ public final class ClientNetwork {
         return () -> harm.tookEffect;
     }
 
-    /** Makes all links work well. {@link io.raftkv.jepsen.run.ActiveFaults} decides when a network fault ends. */
+    /** Makes all links work well. {@link io.raftkv.jepsen.run.internal.ActiveFaults} decides when a network fault ends. */
     public void heal() {
         harms.clear();
     }

@@ -2,8 +2,8 @@ package io.raftkv.jepsen.sim.machine;
 
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.sim.ObservedStateMachine;
 import io.raftkv.raft.sim.SimulatedDisk;
+import io.raftkv.raft.sim.internal.ObservedStateMachine;
 import io.raftkv.server.state.KvResult;
 import java.time.Duration;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.raftkv.jepsen.run.Accidents;
+import io.raftkv.jepsen.run.internal.Accidents;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.server.api.admission.CommonName;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.raftkv.client.ctl;
-import io.raftkv.client.internal.Report;
 
 import io.raftkv.client.Get;
 import io.raftkv.client.KvException;
-import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.client.ctl.command.KvutlCommand;
 import io.raftkv.client.ctl.command.Subcommand;
 import io.raftkv.client.ctl.command.WriteOut;
+import io.raftkv.client.ctl.diagnose.Survey;
+import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.client.internal.Finding;
 import io.raftkv.client.internal.Problem;
-import io.raftkv.client.ctl.diagnose.Survey;
+import io.raftkv.client.internal.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

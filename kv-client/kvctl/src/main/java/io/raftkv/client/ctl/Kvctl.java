@@ -1,7 +1,4 @@
 package io.raftkv.client.ctl;
-import io.raftkv.client.internal.Commit;
-import io.raftkv.common.command.BadUsage;
-import io.raftkv.common.command.FlagOrder;
 
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
@@ -17,7 +14,6 @@ import io.raftkv.client.ctl.cluster.MemberCommand;
 import io.raftkv.client.ctl.cluster.MembersCommand;
 import io.raftkv.client.ctl.cluster.MoveLeaderCommand;
 import io.raftkv.client.ctl.cluster.StatusCommand;
-import io.raftkv.common.command.CommandWords;
 import io.raftkv.client.ctl.command.GlobalOptions;
 import io.raftkv.client.ctl.command.LostException;
 import io.raftkv.client.ctl.command.Subcommand;
@@ -35,7 +31,11 @@ import io.raftkv.client.ctl.kv.PutCommand;
 import io.raftkv.client.ctl.kv.TxnCommand;
 import io.raftkv.client.ctl.kv.UndoCommand;
 import io.raftkv.client.ctl.kv.WatchKeysCommand;
+import io.raftkv.client.internal.Commit;
 import io.raftkv.common.StandardOutput;
+import io.raftkv.common.command.BadUsage;
+import io.raftkv.common.command.CommandWords;
+import io.raftkv.common.command.FlagOrder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

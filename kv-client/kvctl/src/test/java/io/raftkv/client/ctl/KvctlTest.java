@@ -1,5 +1,4 @@
 package io.raftkv.client.ctl;
-import io.raftkv.client.internal.Commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.raftkv.client.FakeServer.Behaviour;
 import io.raftkv.client.SlowPort;
 import io.raftkv.client.ctl.command.GlobalOptions;
 import io.raftkv.client.ctl.format.Durations;
+import io.raftkv.client.internal.Commit;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
@@ -522,8 +522,8 @@ class KvctlTest {
                 new PrintStream(err, false, StandardCharsets.UTF_8));
     }
 
-    private FakeServer server(Behaviour behaviour) {
-        var server = FakeServer.that(behaviour);
+    private FakeServer server(Behaviour generator) {
+        var server = FakeServer.that(generator);
         servers.add(server);
         return server;
     }

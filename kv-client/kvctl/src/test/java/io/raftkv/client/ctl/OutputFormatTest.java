@@ -2,7 +2,6 @@ package io.raftkv.client.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.common.command.Sizes;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Alarm;
 import io.raftkv.client.AlarmList;
@@ -37,6 +36,7 @@ import io.raftkv.client.ctl.format.JsonFormat;
 import io.raftkv.client.ctl.format.OutputFormat;
 import io.raftkv.client.ctl.format.SimpleFormat;
 import io.raftkv.client.ctl.format.TableFormat;
+import io.raftkv.common.command.Sizes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package io.raftkv.server.localcluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkv.common.command.BadUsage;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.playback.ExplorerPage;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.BufferedReader;

@@ -1,7 +1,7 @@
 package io.raftkv.server.localcluster;
 
 import io.raftkv.raft.core.DebugText;
-import io.raftkv.raft.transport.PeerSurvey;
+import io.raftkv.raft.internal.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;

@@ -1,6 +1,6 @@
 package io.raftkv.server.localcluster;
 
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

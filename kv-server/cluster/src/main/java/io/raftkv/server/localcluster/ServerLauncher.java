@@ -1,6 +1,6 @@
 package io.raftkv.server.localcluster;
 
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.File;
 import java.io.IOException;

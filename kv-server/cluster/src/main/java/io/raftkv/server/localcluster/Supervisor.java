@@ -1,7 +1,7 @@
 package io.raftkv.server.localcluster;
 
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.transport.PeerSurvey;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.transport.PeerSurvey;
 import io.raftkv.server.localcluster.live.LiveTrace;
 import io.raftkv.server.localcluster.live.PageServer;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.raftkv.server.localcluster;
 
 import com.google.gson.Gson;
 import io.raftkv.common.ProgressDeadline;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
 import java.net.URI;

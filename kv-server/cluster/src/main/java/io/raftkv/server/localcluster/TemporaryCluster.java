@@ -3,7 +3,7 @@ package io.raftkv.server.localcluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.observe.JsonString;
 import java.io.BufferedReader;

@@ -8,7 +8,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
-import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.LogLimiter;
 import io.raftkv.server.api.flow.ChargedCall;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.config.ClientLimits;

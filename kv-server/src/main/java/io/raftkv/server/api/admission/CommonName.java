@@ -2,7 +2,7 @@ package io.raftkv.server.api.admission;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.raftkv.raft.tls.CertificateNames;
+import io.raftkv.common.tls.CertificateNames;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;

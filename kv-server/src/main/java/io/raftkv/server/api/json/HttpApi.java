@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.HttpConversionUtil;
-import io.raftkv.raft.http2.ServerStreams;
+import io.raftkv.raft.internal.http2.ServerStreams;
 import io.raftkv.server.budget.MemoryAccount;
 import io.raftkv.server.observe.HttpConnection;
 import io.raftkv.server.observe.HttpEndpoints;

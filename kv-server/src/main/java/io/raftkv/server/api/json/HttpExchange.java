@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.raftkv.raft.http2.ServerStreams;
+import io.raftkv.raft.internal.http2.ServerStreams;
 import io.raftkv.server.api.flow.ChargedCall;
 import io.raftkv.server.api.flow.RequestGate;
 import io.raftkv.server.budget.Charge;

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
-import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.raft.internal.transport.LogLimiter;
 import io.raftkv.server.store.ProcessLimits;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;

@@ -14,8 +14,8 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
-import io.raftkv.raft.http2.ConnectionSettings;
-import io.raftkv.raft.http2.ServerStreams;
+import io.raftkv.raft.internal.http2.ConnectionSettings;
+import io.raftkv.raft.internal.http2.ServerStreams;
 import io.raftkv.server.api.flow.ChargedConnection;
 import io.raftkv.server.api.flow.RequestFrames;
 import io.raftkv.server.api.json.HttpApi;
@@ -67,7 +67,7 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
         this.tls = tls;
     }
 
-    /** Sets up a connection of a {@link io.raftkv.raft.http2.GrpcServer}. */
+    /** Sets up a connection of a {@link io.raftkv.raft.internal.http2.GrpcServer}. */
     void addTo(Channel connection, ChannelHandler http2) {
         connection.pipeline().addLast(new FirstBytes() {
             @Override

@@ -13,7 +13,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.util.NetUtil;
-import io.raftkv.raft.http2.CallReset;
+import io.raftkv.raft.internal.http2.CallReset;
 import io.raftkv.server.api.admission.CommonName;
 import io.raftkv.server.api.admission.EncodedMessage;
 import io.raftkv.server.api.admission.Responses;

@@ -8,7 +8,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.raftkv.client.Departure;
+import io.raftkv.client.internal.Departure;
 import io.raftkv.server.api.admission.CommonName;
 import io.raftkv.server.api.admission.EncodedMessage;
 import io.raftkv.server.api.admission.LeaderRequired;

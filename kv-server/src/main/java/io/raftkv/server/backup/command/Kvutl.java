@@ -1,8 +1,8 @@
 package io.raftkv.server.backup.command;
 
+import io.raftkv.common.StandardOutput;
 import io.raftkv.common.command.BadUsage;
 import io.raftkv.common.command.FlagOrder;
-import io.raftkv.common.StandardOutput;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;

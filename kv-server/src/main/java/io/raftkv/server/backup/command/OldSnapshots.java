@@ -2,7 +2,7 @@ package io.raftkv.server.backup.command;
 
 import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.client.internal.SnapshotLabel;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.BackupFile;
 import io.raftkv.server.backup.restore.Restore;

@@ -1,7 +1,7 @@
 package io.raftkv.server.backup.command;
 
-import io.raftkv.raft.transport.CreationGuard;
-import io.raftkv.raft.transport.PeerState;
+import io.raftkv.raft.internal.transport.CreationGuard;
+import io.raftkv.raft.internal.transport.PeerState;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
 import io.raftkv.server.config.InitialCluster;

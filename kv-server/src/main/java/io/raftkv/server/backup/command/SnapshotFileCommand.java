@@ -1,9 +1,9 @@
 package io.raftkv.server.backup.command;
 
+import io.raftkv.client.internal.BackupCatalog;
+import io.raftkv.common.command.AsciiTable;
 import io.raftkv.common.command.Sizes;
 import io.raftkv.common.command.Style;
-import io.raftkv.common.command.AsciiTable;
-import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.BackupFile;
 import io.raftkv.server.backup.restore.Restore;
@@ -88,8 +88,8 @@ final class SnapshotFileCommand implements Runnable {
         switch (style) {
             case SIMPLE -> out.println(String.join(", ", cells));
             case TABLE ->
-                out.print(
-                        AsciiTable.of(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION"), List.of(cells)));
+                out.print(AsciiTable.of(
+                        List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION"), List.of(cells)));
             case JSON ->
                 out.printf(
                         "{\"hash\":%s,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d,\"version\":\"%s\"}%n",

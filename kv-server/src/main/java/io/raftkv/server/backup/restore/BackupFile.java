@@ -2,7 +2,7 @@ package io.raftkv.server.backup.restore;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.common.ProgressLines;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.bbolt.BoltReader;
 import io.raftkv.server.bbolt.DamagedFileException;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package io.raftkv.server.backup.restore;
 
 import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.raft.host.StoppedHost;
-import io.raftkv.raft.storage.DiskBudget;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;

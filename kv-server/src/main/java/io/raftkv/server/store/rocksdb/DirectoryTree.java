@@ -1,6 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.DiskFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

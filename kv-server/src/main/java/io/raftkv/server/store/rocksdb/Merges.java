@@ -1,6 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.DiskBudget;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,7 +1,7 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.DiskBudget;
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ContentsFile;
 import io.raftkv.server.store.DamagedStoreException;

@@ -1,6 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.DiskBudget;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;

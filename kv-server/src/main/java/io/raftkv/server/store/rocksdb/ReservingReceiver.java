@@ -1,7 +1,7 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.internal.storage.DiskBudget;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
-import io.raftkv.raft.storage.DiskBudget;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 

@@ -2,7 +2,7 @@ package io.raftkv.server.store.rocksdb;
 
 import static java.util.Objects.requireNonNull;
 
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import java.io.IOException;
 import java.net.JarURLConnection;

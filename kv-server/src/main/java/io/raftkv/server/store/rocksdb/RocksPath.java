@@ -1,6 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;

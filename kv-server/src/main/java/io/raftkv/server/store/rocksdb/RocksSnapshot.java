@@ -1,11 +1,11 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.internal.storage.DirectorySnapshot;
+import io.raftkv.raft.internal.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.DirectorySnapshot;
-import io.raftkv.raft.storage.DiskFiles;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ReadView;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.internal.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.SnapshotInbox;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.DiskFiles;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;

@@ -1,8 +1,8 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.DiskFiles;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.DiskFiles;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;

@@ -1,11 +1,11 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.internal.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.SnapshotInbox;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
-import io.raftkv.raft.storage.DiskBudget;
-import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ReadView;
 import java.util.List;

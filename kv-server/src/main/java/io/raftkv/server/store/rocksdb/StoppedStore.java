@@ -1,6 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
-import io.raftkv.raft.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.CurrentFile;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;

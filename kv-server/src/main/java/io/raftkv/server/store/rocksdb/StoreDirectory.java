@@ -1,14 +1,14 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.internal.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.DiskBudget;
+import io.raftkv.raft.internal.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.FileTrouble;
+import io.raftkv.raft.internal.storage.SnapshotInbox;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.CurrentFile;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.DiskBudget;
-import io.raftkv.raft.storage.DiskFiles;
-import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
 import java.io.File;

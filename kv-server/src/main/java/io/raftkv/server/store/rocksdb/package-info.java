@@ -30,7 +30,7 @@
  *
  * <h2>Disk space</h2>
  *
- * <p>Write buffers, merges and snapshots ask the {@link io.raftkv.raft.storage.DiskBudget}, which the logs use, too. While space is
+ * <p>Write buffers, merges and snapshots ask the {@link io.raftkv.raft.internal.storage.DiskBudget}, which the logs use, too. While space is
  * scarce, {@code Merges} takes the merging of files from RocksDB, and does it in steps that fit.
  *
  * <h2>Many stores in one database</h2>

@@ -24,7 +24,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
-import io.raftkv.raft.transport.PeerTlsPolicy;
+import io.raftkv.raft.internal.transport.PeerTlsPolicy;
 import io.raftkv.server.LoggedLines;
 import io.raftkv.server.api.admission.CallLimit;
 import io.raftkv.server.api.admission.Responses;

@@ -28,7 +28,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
-import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.internal.http2.Http2;
 import io.raftkv.server.LoggedLines;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.api.flow.RequestGate;

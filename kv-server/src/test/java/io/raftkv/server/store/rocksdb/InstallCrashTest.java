@@ -3,7 +3,7 @@ package io.raftkv.server.store.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.raft.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.CurrentFile;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.mvcc.Transfer;
 import io.raftkv.server.store.DamagedStoreException;

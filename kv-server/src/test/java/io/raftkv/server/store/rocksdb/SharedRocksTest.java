@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.raft.internal.storage.CurrentFile;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.CurrentFile;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.mvcc.Transfer;
 import io.raftkv.server.store.BigEndian;

@@ -3,7 +3,7 @@ package io.raftkv.server.store.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.raft.storage.CurrentFile;
+import io.raftkv.raft.internal.storage.CurrentFile;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
 import java.io.IOException;

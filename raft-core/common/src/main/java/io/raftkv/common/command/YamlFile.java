@@ -1,6 +1,5 @@
 package io.raftkv.common.command;
 
-import io.raftkv.common.Internal;
 import io.raftkv.common.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +19,6 @@ import org.yaml.snakeyaml.nodes.Tag;
  * Reads YAML in UTF-8, or in UTF-16 with a byte order mark. The methods throw an {@link IllegalArgumentException} whose message
  * continues the name of the file.
  */
-@Internal
 public final class YamlFile {
     private static final int MAX_BYTES = 1 << 20;
 

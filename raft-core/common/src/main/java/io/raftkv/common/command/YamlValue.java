@@ -1,6 +1,5 @@
 package io.raftkv.common.command;
 
-import io.raftkv.common.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +18,6 @@ import org.yaml.snakeyaml.nodes.Tag;
  *
  * @param name what the value is called in messages
  */
-@Internal
 public record YamlValue(String name, Node node) {
 
     /** The values of a mapping, by name. */

@@ -1,5 +1,2 @@
-/**
- * TLS from PEM files, which are read again when they change. The transport and the client use this for their
- * connections, and a program can use it for its own ports.
- */
+/** The options of TLS, which the transport and the client share. */
 package io.raftkv.raft.tls;

@@ -1,7 +1,7 @@
 package io.raftkv.raft.scenario;
 
 import io.raftkv.raft.node.StepObserver;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import java.util.List;
 
 /** What an {@link Audience} observes. Times are in nanoseconds since the scenario began. */
@@ -22,10 +22,10 @@ public sealed interface Event {
     record Stepped(long time, StepObserver.Step step, View before, View after) implements Event {}
 
     /** A snapshot message has arrived. */
-    record PartArrived(long time, Parcel part) implements Event {}
+    record PartArrived(long time, Packet part) implements Event {}
 
     /** A message is lost; {@code why} is the reason in a few words. */
-    record Lost(long time, Parcel parcel, String why) implements Event {}
+    record Lost(long time, Packet packet, String why) implements Event {}
 
     /** Something else happened on a server or to its client, in words. */
     record Noted(long time, long server, String text) implements Event {}

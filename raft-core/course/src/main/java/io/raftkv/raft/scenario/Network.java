@@ -3,10 +3,10 @@ package io.raftkv.raft.scenario;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
-import io.raftkv.raft.sim.Parcel;
-import io.raftkv.raft.sim.Partitions;
+import io.raftkv.raft.sim.Packet;
 import io.raftkv.raft.sim.SimulatedNetwork;
 import io.raftkv.raft.sim.Trace;
+import io.raftkv.raft.sim.internal.Partitions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -22,13 +22,13 @@ public final class Network {
     private static final long MIN_DELAY_NANOS = 500_000;
     private static final long MAX_DELAY_NANOS = 1_500_000;
 
-    private final Backstage backstage;
+    private final ScriptedSimulation simulation;
     private final SimulatedNetwork network;
     private final Set<Long> servers = new TreeSet<>();
 
-    Network(Backstage backstage) {
-        this.backstage = backstage;
-        this.network = new SimulatedNetwork(backstage, Trace.live(this::see));
+    Network(ScriptedSimulation simulation) {
+        this.simulation = simulation;
+        this.network = new SimulatedNetwork(simulation, Trace.live(this::see));
     }
 
     // For the script.
@@ -52,27 +52,27 @@ public final class Network {
 
     /** Holds all messages from {@code from} to {@code to} from now on, until the script delivers them. */
     public void hold(long from, long to) {
-        network.hold(parcel -> parcel.from() == from && parcel.to() == to);
+        network.hold(packet -> packet.from() == from && packet.to() == to);
     }
 
     /** Holds all messages of a kind from now on, until the script delivers them. */
     public void hold(Class<? extends Message> kind) {
-        network.hold(parcel -> parcel instanceof Parcel.OfMessage(var message) && kind.isInstance(message));
+        network.hold(packet -> packet instanceof Packet.OfMessage(var message) && kind.isInstance(message));
     }
 
     /** Holds all messages from now on, until the script delivers them. */
     public void holdAll() {
-        network.hold(parcel -> true);
+        network.hold(packet -> true);
     }
 
     /** Delivers the oldest held message from {@code from} to {@code to} now. */
     public void deliver(long from, long to) {
-        backstage.act(() -> network.deliver(oldest(from, to)));
+        simulation.act(() -> network.deliver(oldest(from, to)));
     }
 
     /** Delivers the latest held message from {@code from} to {@code to} now, before earlier ones. */
     public void deliverLatest(long from, long to) {
-        backstage.act(() -> network.deliver(heldBetween(from, to).getLast()));
+        simulation.act(() -> network.deliver(heldBetween(from, to).getLast()));
     }
 
     /**
@@ -80,7 +80,7 @@ public final class Network {
      * again.
      */
     public void deliverCopy(long from, long to) {
-        backstage.act(() -> network.deliverCopy(oldest(from, to)));
+        simulation.act(() -> network.deliverCopy(oldest(from, to)));
     }
 
     /** Loses the oldest held message from {@code from} to {@code to}. */
@@ -105,17 +105,17 @@ public final class Network {
     }
 
     /** The held messages, in the order in which they were sent. */
-    public List<Parcel> held() {
+    public List<Packet> held() {
         return network.held();
     }
 
-    private Parcel oldest(long from, long to) {
+    private Packet oldest(long from, long to) {
         return heldBetween(from, to).getFirst();
     }
 
-    private List<Parcel> heldBetween(long from, long to) {
-        List<Parcel> between = held().stream()
-                .filter(parcel -> parcel.from() == from && parcel.to() == to)
+    private List<Packet> heldBetween(long from, long to) {
+        List<Packet> between = held().stream()
+                .filter(packet -> packet.from() == from && packet.to() == to)
                 .toList();
         if (between.isEmpty()) {
             throw new ScenarioFailed("no message from S" + from + " to S" + to + " is held, only " + held());
@@ -136,7 +136,7 @@ public final class Network {
     }
 
     private void setDelay(Link link) {
-        var delay = Duration.ofNanos(backstage.random("delays").nextLong(MIN_DELAY_NANOS, MAX_DELAY_NANOS));
+        var delay = Duration.ofNanos(simulation.random("delays").nextLong(MIN_DELAY_NANOS, MAX_DELAY_NANOS));
         network.setConditions(link, LinkConditions.GOOD.withDelays(delay, delay));
     }
 
@@ -148,12 +148,12 @@ public final class Network {
     private void see(Trace.Event event) {
         switch (event) {
             // Here, all servers can reach each other, including one that is just being added.
-            case Trace.Event.Lost(long time, var parcel, Trace.Loss why)
-            when why == Trace.Loss.PEER_IS_UNKNOWN -> network.send(parcel);
-            case Trace.Event.Lost(long time, var parcel, var why) ->
-                backstage.tell(new Event.Lost(time, parcel, why.text()));
-            case Trace.Event.Delivered(long time, Parcel.OfSnapshot part) ->
-                backstage.tell(new Event.PartArrived(time, part));
+            case Trace.Event.Lost(long time, var packet, Trace.Loss why)
+            when why == Trace.Loss.PEER_IS_UNKNOWN -> network.send(packet);
+            case Trace.Event.Lost(long time, var packet, var why) ->
+                simulation.tell(new Event.Lost(time, packet, why.text()));
+            case Trace.Event.Delivered(long time, Packet.OfSnapshot part) ->
+                simulation.tell(new Event.PartArrived(time, part));
             default -> {} // seen as a step of the receiver
         }
     }

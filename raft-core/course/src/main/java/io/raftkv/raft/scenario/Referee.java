@@ -2,7 +2,7 @@ package io.raftkv.raft.scenario;
 
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.sim.Guarantees;
+import io.raftkv.raft.sim.internal.Guarantees;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -17,7 +18,6 @@ import io.raftkv.raft.sim.SimulatedNetwork;
 import io.raftkv.raft.sim.SimulatedServer;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class Server {
             new RaftNodeConfig.Snapshots(32, 64, Long.MAX_VALUE, Stage.ELECTION_TIMEOUT, 1 << 20);
 
     private final long id;
-    private final Backstage backstage;
+    private final ScriptedSimulation simulation;
     private final SimulatedNetwork network;
     private final SimulatedServer<String> server;
     private final Clock clock;
@@ -48,15 +48,19 @@ public final class Server {
     private Store store = new Store();
     private @Nullable View seen;
 
-    Server(RaftConfig raft, RaftNodeConfig.PersistEvery persistEvery, Backstage backstage, SimulatedNetwork network) {
+    Server(
+            RaftConfig raft,
+            RaftNodeConfig.PersistEvery persistEvery,
+            ScriptedSimulation simulation,
+            SimulatedNetwork network) {
         this.id = raft.self();
         this.config = RaftNodeConfig.of(CLUSTER_ID, raft)
                 .withPersistEvery(persistEvery)
                 .withSnapshots(SNAPSHOTS);
-        this.backstage = backstage;
+        this.simulation = simulation;
         this.network = network;
         this.server = new SimulatedServer<>(
-                id, backstage, Trace.live(this::see), network, backstage.referee()::check, this::failed);
+                id, simulation, Trace.live(this::see), network, simulation.referee()::check, this::failed);
         this.clock = new Clock(server.clock());
     }
 
@@ -67,21 +71,21 @@ public final class Server {
         if (isRunning()) {
             return;
         }
-        backstage.act(() -> {
+        simulation.act(() -> {
             store = new Store();
-            backstage.referee().restarted(id);
+            simulation.referee().restarted(id);
             network.plugIn(id);
             try {
                 server.start(
                         config,
                         new InMemoryStateMachine<>(disk(), store),
-                        command -> backstage.referee().applied(id, command));
+                        command -> simulation.referee().applied(id, command));
             } catch (StorageException e) {
                 note("does not start: " + e.getMessage());
             }
             if (isRunning()) {
                 seen = view();
-                backstage.tell(new Event.Started(backstage.now(), seen));
+                simulation.tell(new Event.Started(simulation.now(), seen));
             }
         });
     }
@@ -123,7 +127,7 @@ public final class Server {
         note("continues");
         clock.goAt(1);
         network.plugIn(id);
-        backstage.act(server::resume);
+        simulation.act(server::resume);
     }
 
     /**
@@ -204,7 +208,7 @@ public final class Server {
 
     private Request ask(String what, Supplier<CompletionStage<String>> asked) {
         var request = new Request();
-        backstage.act(() -> asked.get().whenComplete((answer, cause) -> {
+        simulation.act(() -> asked.get().whenComplete((answer, cause) -> {
             request.finish(answer, cause);
             note("answer to " + shortened(what) + ": " + shortened(request.told()));
         }));
@@ -265,9 +269,9 @@ public final class Server {
 
     // For the stage.
 
-    /** The dice that determine its election timeouts. */
-    Dice dice() {
-        return backstage.random("S" + id);
+    /** What draws its election timeouts. */
+    ScriptedRandom scriptedRandom() {
+        return simulation.random("S" + id);
     }
 
     private RaftNode<String> running() {
@@ -284,28 +288,28 @@ public final class Server {
                 View after = view();
                 View before = seen == null ? after : seen;
                 seen = after;
-                backstage.tell(new Event.Stepped(time, step, before, after));
+                simulation.tell(new Event.Stepped(time, step, before, after));
             }
             case Trace.Event.Ended(long time, long self, var how) when !isRunning() -> note(how);
             case Trace.Event.Ended(long time, long self, var how)
             when how.startsWith("stops: ") -> {
-                backstage.referee().report("S" + id + " " + how);
-                backstage.tell(new Event.Ended(time, id, "has stopped"));
+                simulation.referee().report("S" + id + " " + how);
+                simulation.tell(new Event.Ended(time, id, "has stopped"));
             }
             case Trace.Event.Ended(long time, long self, var how)
             when how.equals(SimulatedServer.TORN_WRITE) -> {} // the loss of power follows
-            case Trace.Event.Ended(long time, long self, var how) -> backstage.tell(new Event.Ended(time, id, how));
+            case Trace.Event.Ended(long time, long self, var how) -> simulation.tell(new Event.Ended(time, id, how));
             default -> {} // told by the action that causes it
         }
     }
 
     private void failed(AssertionError error) {
-        backstage.referee().report(String.valueOf(error.getMessage()));
+        simulation.referee().report(String.valueOf(error.getMessage()));
         server.kill();
     }
 
     private void note(String text) {
-        backstage.tell(new Event.Noted(backstage.now(), id, text));
+        simulation.tell(new Event.Noted(simulation.now(), id, text));
     }
 
     private static ByteBuffer bytes(String text) {

@@ -36,7 +36,7 @@ public final class Stage {
 
     private final long seed;
     private final Audience audience;
-    private final Backstage backstage;
+    private final ScriptedSimulation simulation;
     private final Network network;
     private final Map<Long, Server> servers = new TreeMap<>();
 
@@ -48,8 +48,8 @@ public final class Stage {
     private Stage(long seed, Audience audience) {
         this.seed = seed;
         this.audience = audience;
-        this.backstage = new Backstage(seed, audience);
-        this.network = new Network(backstage);
+        this.simulation = new ScriptedSimulation(seed, audience);
+        this.network = new Network(simulation);
     }
 
     /**
@@ -67,7 +67,7 @@ public final class Stage {
     public Stage another() {
         var other = new Stage(seed, audience);
         others.add(other);
-        backstage.tell(new Event.Cast(List.of()));
+        simulation.tell(new Event.Cast(List.of()));
         return other;
     }
 
@@ -107,9 +107,9 @@ public final class Stage {
     }
 
     private Server add(RaftConfig config) {
-        var server = new Server(config, persistEvery, backstage, network.with(config.self()));
+        var server = new Server(config, persistEvery, simulation, network.with(config.self()));
         servers.put(config.self(), server);
-        backstage.tell(new Event.Cast(List.copyOf(servers.keySet())));
+        simulation.tell(new Event.Cast(List.copyOf(servers.keySet())));
         return server;
     }
 
@@ -154,7 +154,7 @@ public final class Stage {
      */
     public void patience(long... ids) {
         for (int i = 0; i < ids.length; i++) {
-            server(ids[i]).dice().keepTo(i, ids.length);
+            server(ids[i]).scriptedRandom().keepTo(i, ids.length);
         }
     }
 
@@ -162,12 +162,12 @@ public final class Stage {
 
     /** The time since the scenario began. */
     public Duration now() {
-        return Duration.ofNanos(backstage.now());
+        return Duration.ofNanos(simulation.now());
     }
 
     /** Advances the time by this duration. */
     public void pass(Duration duration) {
-        backstage.runFor(duration);
+        simulation.runFor(duration);
         check();
     }
 
@@ -182,9 +182,9 @@ public final class Stage {
      * @throws ScenarioFailed if it does not hold within 20 s
      */
     public void passUntil(String what, BooleanSupplier condition) {
-        boolean happened = backstage.runUntil(
+        boolean happened = simulation.runUntil(
                 () -> {
-                    backstage.runFor(Duration.ZERO); // so that no server is in the middle of something
+                    simulation.runFor(Duration.ZERO); // so that no server is in the middle of something
                     return condition.getAsBoolean();
                 },
                 TIMEOUT);
@@ -253,14 +253,14 @@ public final class Stage {
 
     /** Does something that the reader already knows; {@code text} summarizes it. */
     public void offstage(String text, Runnable what) {
-        backstage.tell(new Event.CurtainFalls(text));
+        simulation.tell(new Event.CurtainFalls(text));
         what.run();
-        backstage.tell(new Event.CurtainRises());
+        simulation.tell(new Event.CurtainRises());
     }
 
     /** Adds a comment of the narrator; paragraphs are separated by an empty line. */
     public void say(String text) {
-        backstage.tell(new Event.Said(text));
+        simulation.tell(new Event.Said(text));
     }
 
     /** Shows the state of all running servers. */
@@ -269,7 +269,7 @@ public final class Stage {
                 .filter(Server::isRunning)
                 .map(Server::view)
                 .toList();
-        backstage.tell(new Event.Shown(backstage.now(), views));
+        simulation.tell(new Event.Shown(simulation.now(), views));
     }
 
     /**
@@ -282,7 +282,7 @@ public final class Stage {
         if (!holds.getAsBoolean()) {
             throw new ScenarioFailed("not true: " + claim);
         }
-        backstage.tell(new Event.Confirmed(claim));
+        simulation.tell(new Event.Confirmed(claim));
     }
 
     /** The same for a claim that has been evaluated. */
@@ -300,7 +300,7 @@ public final class Stage {
         if (!expected.equals(actual)) {
             throw new ScenarioFailed(what + " should be " + expected + ", but is " + actual);
         }
-        backstage.tell(new Event.Confirmed(what + " is " + (expected.toString().isEmpty() ? "empty" : expected)));
+        simulation.tell(new Event.Confirmed(what + " is " + (expected.toString().isEmpty() ? "empty" : expected)));
     }
 
     /** Checks a server's log, written as positions such as {@code 1/t1 2/t1}. */
@@ -318,15 +318,15 @@ public final class Stage {
      * @param beginning of the reported text, such as {@code Election Safety}
      */
     public void letGoWrong(String beginning) {
-        backstage.referee().allow(beginning);
+        simulation.referee().allow(beginning);
     }
 
     private void check() {
-        backstage.referee().checkSoFar();
+        simulation.referee().checkSoFar();
     }
 
     private void checkAtEnd() {
-        backstage.referee().checkAtEnd();
+        simulation.referee().checkAtEnd();
         others.forEach(Stage::checkAtEnd);
     }
 }

@@ -3,7 +3,7 @@ package io.raftkv.raft.playback;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkv.raft.core.Rule;
-import io.raftkv.raft.node.Json;
+import io.raftkv.raft.internal.node.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -202,7 +202,7 @@ public final class ExplorerPage {
     private static Code withNode(Code code) {
         var files = new TreeMap<>(code.sources());
         for (String type : List.of("Applier", "LogWriter")) {
-            files.putIfAbsent(type, resource(SOURCES + "node/pipeline/" + type + ".java"));
+            files.putIfAbsent(type, resource(SOURCES + "internal/node/pipeline/" + type + ".java"));
         }
         return new Code(code.whose(), files);
     }

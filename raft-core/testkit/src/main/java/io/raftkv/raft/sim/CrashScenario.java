@@ -9,7 +9,7 @@ import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.RoutedMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * first start, votes, new segments, compaction, truncation, saving the state, receiving and installing a snapshot, a
  * restart, and on a host the checkpoints and epochs of the journal. After each crash, the server must start, with all that it
  * has acknowledged and with a state that it has had.
+ *
+ * @hidden
  */
 @Internal
 public final class CrashScenario {
@@ -81,7 +83,7 @@ public final class CrashScenario {
         ListServer.IDS.forEach(id ->
                 disks.put(id, found.getOrDefault(id, new SimulatedDisk("disk", simulation.random("disk")))));
         this.disk = Objects.requireNonNull(disks.get(WATCHED));
-        network.observe((parcel, arrival) -> noteMessage(parcel));
+        network.observe((packet, arrival) -> noteMessage(packet));
     }
 
     /**
@@ -267,10 +269,10 @@ public final class CrashScenario {
         simulation.runFor(Duration.ofMillis(millisToWait));
     }
 
-    private void noteMessage(Parcel parcel) {
-        Message message = switch (parcel) {
-            case Parcel.OfMessage own -> own.message();
-            case Parcel.OfFreight(Freight.OfMessage hosted) -> hosted.message();
+    private void noteMessage(Packet packet) {
+        Message message = switch (packet) {
+            case Packet.OfMessage own -> own.message();
+            case Packet.OfRoutedMessage(RoutedMessage.OfMessage hosted) -> hosted.message();
             default -> null;
         };
         if (message == null || message.from() != WATCHED) {

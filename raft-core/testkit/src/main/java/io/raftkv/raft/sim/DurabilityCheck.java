@@ -3,6 +3,7 @@ package io.raftkv.raft.sim;
 import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.sim.internal.ObservedStateMachine;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import java.util.HashMap;
@@ -10,7 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Remembers what the state machines of a simulation have called durable, and checks it when their servers start again. */
+/**
+ * Remembers what the state machines of a simulation have called durable, and checks it when their servers start again.
+ *
+ * @hidden
+ */
 @Internal
 public final class DurabilityCheck {
 

@@ -3,6 +3,7 @@ package io.raftkv.raft.sim;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.sim.internal.Guarantees;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -12,6 +12,7 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StepObserver;
+import io.raftkv.raft.sim.internal.ObservedStateMachine;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.Transport;

@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.sim.internal.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

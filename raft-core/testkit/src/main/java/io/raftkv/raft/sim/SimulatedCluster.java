@@ -10,6 +10,7 @@ import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.Survivor;
+import io.raftkv.raft.sim.internal.Guarantees;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.StorageOptions;

@@ -11,6 +11,8 @@ import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.sim.internal.Guarantees;
+import io.raftkv.raft.sim.internal.ObservedStateMachine;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One of the further groups on the machines of a {@link SimulatedCluster}. It starts the group's nodes, and checks
  * their {@link Guarantees} after each of their events.
+ *
+ * @hidden
  */
 @Internal
 public final class SimulatedGroup {

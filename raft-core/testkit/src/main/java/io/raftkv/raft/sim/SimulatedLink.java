@@ -15,8 +15,8 @@ final class SimulatedLink {
     private final Simulation simulation;
     private final Trace trace;
     private final RandomGenerator random;
-    private final ObjLongConsumer<Parcel> departed;
-    private final Consumer<Parcel> arrived;
+    private final ObjLongConsumer<Packet> departed;
+    private final Consumer<Packet> arrived;
     private LinkConditions conditions;
     private boolean cut;
     private int onTheWay;
@@ -40,8 +40,8 @@ final class SimulatedLink {
             Simulation simulation,
             Trace trace,
             LinkConditions conditions,
-            ObjLongConsumer<Parcel> departed,
-            Consumer<Parcel> arrived) {
+            ObjLongConsumer<Packet> departed,
+            Consumer<Packet> arrived) {
         this.simulation = simulation;
         this.trace = trace;
         this.random = simulation.random(link.toString());
@@ -79,34 +79,34 @@ final class SimulatedLink {
                 && badUntil <= simulation.now();
     }
 
-    void send(Parcel parcel) {
+    void send(Packet packet) {
         if (isCut()) {
-            trace.lost(simulation.now(), parcel, Loss.LINK_IS_CUT);
+            trace.lost(simulation.now(), packet, Loss.LINK_IS_CUT);
             return;
         }
         if (conditions.bytesPerSecond() == LinkConditions.UNLIMITED) {
-            carry(parcel, 0);
+            carry(packet, 0);
             return;
         }
-        int lane = parcel instanceof Parcel.OfSnapshot ? 1 : 0;
+        int lane = packet instanceof Packet.OfSnapshot ? 1 : 0;
         long nanosToWait = Math.max(0, laneFreeAt[lane] - simulation.now());
         if (nanosToWait > NANOS_PER_SECOND) {
-            trace.lost(simulation.now(), parcel, Loss.LINK_IS_FULL);
+            trace.lost(simulation.now(), packet, Loss.LINK_IS_FULL);
             return;
         }
-        long nanosToSend = parcel.bytes() * NANOS_PER_SECOND / conditions.bytesPerSecond();
+        long nanosToSend = packet.bytes() * NANOS_PER_SECOND / conditions.bytesPerSecond();
         laneFreeAt[lane] = simulation.now() + nanosToWait + nanosToSend;
-        carry(parcel, nanosToWait + nanosToSend);
+        carry(packet, nanosToWait + nanosToSend);
     }
 
-    private void carry(Parcel parcel, long nanosToSend) {
+    private void carry(Packet packet, long nanosToSend) {
         if (happens(conditions.lossPercent())) {
-            trace.lost(simulation.now(), parcel, Loss.BAD_LUCK);
+            trace.lost(simulation.now(), packet, Loss.BAD_LUCK);
             return;
         }
-        arriveLater(parcel, nanosToSend);
+        arriveLater(packet, nanosToSend);
         if (happens(conditions.duplicatePercent())) {
-            arriveLater(parcel, nanosToSend);
+            arriveLater(packet, nanosToSend);
         }
     }
 
@@ -114,7 +114,7 @@ final class SimulatedLink {
         return percent > 0 && random.nextInt(100) < percent;
     }
 
-    private void arriveLater(Parcel parcel, long nanosToSend) {
+    private void arriveLater(Packet packet, long nanosToSend) {
         long delay = random.nextLong(
                 conditions.minDelay().toNanos(), conditions.maxDelay().toNanos() + 1);
         onTheWay++;
@@ -122,18 +122,18 @@ final class SimulatedLink {
         if (!conditions.equals(LinkConditions.GOOD)) {
             badUntil = Math.max(badUntil, arrival);
         }
-        departed.accept(parcel, arrival);
+        departed.accept(packet, arrival);
         simulation.schedule(nanosToSend + delay, () -> {
             onTheWay--;
-            arrive(parcel);
+            arrive(packet);
         });
     }
 
-    void arrive(Parcel parcel) {
+    void arrive(Packet packet) {
         if (isCut()) {
-            trace.lost(simulation.now(), parcel, Loss.LINK_IS_CUT);
+            trace.lost(simulation.now(), packet, Loss.LINK_IS_CUT);
         } else {
-            arrived.accept(parcel);
+            arrived.accept(packet);
         }
     }
 

@@ -1,8 +1,9 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.internal.transport.RoundTrip;
 import io.raftkv.raft.sim.Trace.Loss;
-import io.raftkv.raft.transport.Freight;
-import io.raftkv.raft.transport.RoundTrip;
+import io.raftkv.raft.sim.internal.Partitions;
+import io.raftkv.raft.transport.RoutedMessage;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,14 +26,14 @@ public final class SimulatedNetwork {
     private final Trace trace;
     private final Map<Long, SimulatedTransport> receivers = new HashMap<>();
 
-    /** By host and group. A {@link Parcel} has no nonces, so it arrives with the latest ones that its sender has sent. */
+    /** By host and group. A {@link Packet} has no nonces, so it arrives with the latest ones that its sender has sent. */
     private final Map<List<Long>, Map<Long, Long>> nonces = new HashMap<>();
 
     private final Map<Link, SimulatedLink> links = new HashMap<>();
     private final Set<Long> unplugged = new HashSet<>();
-    private Predicate<Parcel> holds = parcel -> false;
-    private final List<Parcel> held = new ArrayList<>();
-    private final List<ObjLongConsumer<Parcel>> observers = new ArrayList<>();
+    private Predicate<Packet> holds = packet -> false;
+    private final List<Packet> held = new ArrayList<>();
+    private final List<ObjLongConsumer<Packet>> observers = new ArrayList<>();
     private LinkConditions usualConditions = LinkConditions.GOOD;
     private long deliveredSnapshotParts;
     private boolean usesCodec;
@@ -111,36 +112,36 @@ public final class SimulatedNetwork {
     // Single messages.
 
     /** Holds the messages that {@code which} accepts, from now on and until {@link #release}. */
-    public void hold(Predicate<Parcel> which) {
+    public void hold(Predicate<Packet> which) {
         holds = holds.or(which);
     }
 
     /** The held messages, in the order in which they were sent. */
-    public List<Parcel> held() {
+    public List<Packet> held() {
         return List.copyOf(held);
     }
 
     /** Delivers a held message at once, unless its link is cut or its receiver is down. */
-    public void deliver(Parcel parcel) {
-        held.remove(parcel);
-        deliverCopy(parcel);
+    public void deliver(Packet packet) {
+        held.remove(packet);
+        deliverCopy(packet);
     }
 
     /** The same, but the message is still held, so it can arrive again. */
-    public void deliverCopy(Parcel parcel) {
-        at(linkOf(parcel)).arrive(parcel);
+    public void deliverCopy(Packet packet) {
+        at(linkOf(packet)).arrive(packet);
     }
 
     /** Loses a held message. */
-    public void drop(Parcel parcel) {
-        held.remove(parcel);
-        trace.lost(simulation.now(), parcel, Loss.BAD_LUCK);
+    public void drop(Packet packet) {
+        held.remove(packet);
+        trace.lost(simulation.now(), packet, Loss.BAD_LUCK);
     }
 
     /** Sends the held messages, and holds no more. */
     public void release() {
-        holds = parcel -> false;
-        List<Parcel> released = held();
+        holds = packet -> false;
+        List<Packet> released = held();
         held.clear();
         released.forEach(this::send);
     }
@@ -151,7 +152,7 @@ public final class SimulatedNetwork {
     }
 
     /** Tells an observer of each message that sets out from now on, and of the virtual time at which it is due. */
-    public void observe(ObjLongConsumer<Parcel> observer) {
+    public void observe(ObjLongConsumer<Packet> observer) {
         observers.add(observer);
     }
 
@@ -185,70 +186,70 @@ public final class SimulatedNetwork {
         receivers.remove(server, receiver);
     }
 
-    void attachNonces(Freight freight, Map<Long, Long> latest) {
-        nonces.put(senderOf(freight), latest);
+    void attachNonces(RoutedMessage routed, Map<Long, Long> latest) {
+        nonces.put(senderOf(routed), latest);
     }
 
-    Map<Long, Long> noncesOf(Freight freight) {
-        return nonces.getOrDefault(senderOf(freight), Map.of());
+    Map<Long, Long> noncesOf(RoutedMessage routed) {
+        return nonces.getOrDefault(senderOf(routed), Map.of());
     }
 
-    private static List<Long> senderOf(Freight freight) {
-        return switch (freight) {
-            case Freight.OfMessage f -> List.of(f.from(), f.group());
-            case Freight.OfSnapshot f -> List.of(f.from(), f.group());
-            case Freight.Heartbeat f -> List.of(f.from());
+    private static List<Long> senderOf(RoutedMessage routed) {
+        return switch (routed) {
+            case RoutedMessage.OfMessage f -> List.of(f.from(), f.group());
+            case RoutedMessage.OfSnapshot f -> List.of(f.from(), f.group());
+            case RoutedMessage.Heartbeat f -> List.of(f.from());
         };
     }
 
     /** The message as it would come out of a real connection. */
-    Parcel throughCodec(Parcel parcel) {
+    Packet throughCodec(Packet packet) {
         if (!usesCodec) {
-            return parcel;
+            return packet;
         }
-        Freight sent = switch (parcel) {
-            case Parcel.OfMessage(var message) -> new Freight.OfMessage(parcel.from(), parcel.to(), 1, message);
-            case Parcel.OfSnapshot(var part) -> new Freight.OfSnapshot(parcel.from(), parcel.to(), 1, part);
-            case Parcel.OfFreight(var freight) -> freight;
+        RoutedMessage sent = switch (packet) {
+            case Packet.OfMessage(var message) -> new RoutedMessage.OfMessage(packet.from(), packet.to(), 1, message);
+            case Packet.OfSnapshot(var part) -> new RoutedMessage.OfSnapshot(packet.from(), packet.to(), 1, part);
+            case Packet.OfRoutedMessage(var routed) -> routed;
         };
         try {
-            Freight received = RoundTrip.of(sent);
+            RoutedMessage received = RoundTrip.of(sent);
             if (!received.equals(sent)) {
                 throw new IllegalArgumentException("it arrives as " + received);
             }
             return switch (received) {
-                case Freight.OfMessage own
-                when parcel instanceof Parcel.OfMessage -> new Parcel.OfMessage(own.message());
-                case Freight.OfSnapshot own
-                when parcel instanceof Parcel.OfSnapshot -> new Parcel.OfSnapshot(own.part());
-                default -> new Parcel.OfFreight(received);
+                case RoutedMessage.OfMessage own
+                when packet instanceof Packet.OfMessage -> new Packet.OfMessage(own.message());
+                case RoutedMessage.OfSnapshot own
+                when packet instanceof Packet.OfSnapshot -> new Packet.OfSnapshot(own.part());
+                default -> new Packet.OfRoutedMessage(received);
             };
         } catch (IllegalArgumentException wrong) {
             simulation.schedule(0, () -> {
                 throw new AssertionError(
-                        "the message '" + parcel + "' does not survive the codec: " + wrong.getMessage(), wrong);
+                        "the message '" + packet + "' does not survive the codec: " + wrong.getMessage(), wrong);
             });
-            return parcel;
+            return packet;
         }
     }
 
     /** Sends a message as if by its sender. */
-    public void send(Parcel parcel) {
-        SimulatedLink link = at(linkOf(parcel));
-        if (holds.test(parcel) && !link.isCut()) {
-            held.add(parcel);
+    public void send(Packet packet) {
+        SimulatedLink link = at(linkOf(packet));
+        if (holds.test(packet) && !link.isCut()) {
+            held.add(packet);
         } else {
-            link.send(parcel);
+            link.send(packet);
         }
     }
 
     /** The sender does not know the receiver's address. */
-    void refuse(Parcel parcel) {
-        trace.lost(simulation.now(), parcel, Loss.PEER_IS_UNKNOWN);
+    void refuse(Packet packet) {
+        trace.lost(simulation.now(), packet, Loss.PEER_IS_UNKNOWN);
     }
 
-    private static Link linkOf(Parcel parcel) {
-        return new Link(parcel.from(), parcel.to());
+    private static Link linkOf(Packet packet) {
+        return new Link(packet.from(), packet.to());
     }
 
     private SimulatedLink at(Link link) {
@@ -257,18 +258,18 @@ public final class SimulatedNetwork {
                 unused -> new SimulatedLink(link, simulation, trace, usualConditions, this::departed, this::arrived));
     }
 
-    private void departed(Parcel parcel, long arrival) {
-        observers.forEach(observer -> observer.accept(parcel, arrival));
+    private void departed(Packet packet, long arrival) {
+        observers.forEach(observer -> observer.accept(packet, arrival));
     }
 
-    private void arrived(Parcel parcel) {
-        SimulatedTransport receiver = receivers.get(parcel.to());
-        if (receiver == null || unplugged.contains(parcel.to())) {
-            trace.lost(simulation.now(), parcel, Loss.SERVER_IS_DOWN);
+    private void arrived(Packet packet) {
+        SimulatedTransport receiver = receivers.get(packet.to());
+        if (receiver == null || unplugged.contains(packet.to())) {
+            trace.lost(simulation.now(), packet, Loss.SERVER_IS_DOWN);
         } else {
-            trace.delivered(simulation.now(), parcel);
-            deliveredSnapshotParts += parcel instanceof Parcel.OfSnapshot ? 1 : 0;
-            receiver.receive(parcel);
+            trace.delivered(simulation.now(), packet);
+            deliveredSnapshotParts += packet instanceof Packet.OfSnapshot ? 1 : 0;
+            receiver.receive(packet);
         }
     }
 }

@@ -4,12 +4,13 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.sim.internal.ObservedStateMachine;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node may stop by itself after its disk has failed, lied or been damaged. This is recorded. If it stops for any other
  * reason, the program has a bug, which is reported.
+ *
+ * @hidden
  */
 @Internal
 public final class SimulatedServer<R> {

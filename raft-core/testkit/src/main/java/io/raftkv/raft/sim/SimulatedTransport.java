@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
-import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.RoutedMessage;
 import io.raftkv.raft.transport.SharedTransport;
 import java.util.HashSet;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class SimulatedTransport implements SharedTransport {
     /** Null before the start and after the end. */
     private @Nullable Receiver receiver;
 
-    private BiConsumer<Freight, Map<Long, Long>> host = (dropped, nonces) -> {};
+    private BiConsumer<RoutedMessage, Map<Long, Long>> host = (dropped, nonces) -> {};
     private LongConsumer suspectListener = peer -> {};
     private Runnable ownMessageListener = () -> {};
 
@@ -48,22 +48,22 @@ final class SimulatedTransport implements SharedTransport {
     }
 
     /** Passes on a message that has arrived. */
-    void receive(Parcel parcel) {
-        heardFrom.add(parcel.from());
-        if (parcel instanceof Parcel.OfFreight(var freight)) {
-            host.accept(freight, network.noncesOf(freight));
+    void receive(Packet packet) {
+        heardFrom.add(packet.from());
+        if (packet instanceof Packet.OfRoutedMessage(var routed)) {
+            host.accept(routed, network.noncesOf(routed));
         } else {
-            parcel.deliver(requireNonNull(receiver));
+            packet.deliver(requireNonNull(receiver));
         }
     }
 
     @Override
-    public void onFreight(Consumer<Freight> newHost) {
-        onFreightWithNonces((freight, nonces) -> newHost.accept(freight));
+    public void onRoutedMessage(Consumer<RoutedMessage> newHost) {
+        onRoutedMessageWithNonces((routed, nonces) -> newHost.accept(routed));
     }
 
     @Override
-    public void onFreightWithNonces(BiConsumer<Freight, Map<Long, Long>> newHost) {
+    public void onRoutedMessageWithNonces(BiConsumer<RoutedMessage, Map<Long, Long>> newHost) {
         host = newHost;
     }
 
@@ -83,14 +83,14 @@ final class SimulatedTransport implements SharedTransport {
     }
 
     @Override
-    public void carry(Freight freight) {
-        send(new Parcel.OfFreight(freight));
+    public void carry(RoutedMessage routed) {
+        send(new Packet.OfRoutedMessage(routed));
     }
 
     @Override
-    public void carry(Freight freight, Map<Long, Long> nonces) {
-        network.attachNonces(freight, nonces);
-        carry(freight);
+    public void carry(RoutedMessage routed, Map<Long, Long> nonces) {
+        network.attachNonces(routed, nonces);
+        carry(routed);
     }
 
     @Override
@@ -103,22 +103,22 @@ final class SimulatedTransport implements SharedTransport {
     @Override
     public void send(Message message) {
         ownMessageListener.run();
-        send(new Parcel.OfMessage(message));
+        send(new Packet.OfMessage(message));
     }
 
     @Override
     public void send(SnapshotPart part) {
-        send(new Parcel.OfSnapshot(part));
+        send(new Packet.OfSnapshot(part));
     }
 
-    private void send(Parcel parcel) {
+    private void send(Packet packet) {
         if (receiver == null) {
             return;
         }
-        if (knows(parcel.to())) {
-            network.send(network.throughCodec(parcel));
+        if (knows(packet.to())) {
+            network.send(network.throughCodec(packet));
         } else {
-            network.refuse(parcel);
+            network.refuse(packet);
         }
     }
 

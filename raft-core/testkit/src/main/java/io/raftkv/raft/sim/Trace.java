@@ -20,10 +20,10 @@ public final class Trace {
         long time();
 
         /** A message was delivered. */
-        record Delivered(long time, Parcel parcel) implements Event {}
+        record Delivered(long time, Packet packet) implements Event {}
 
         /** A message was lost. */
-        record Lost(long time, Parcel parcel, Loss why) implements Event {}
+        record Lost(long time, Packet packet, Loss why) implements Event {}
 
         /** A server started, or was running when a trace with steps began. */
         record Started(long time, StepObserver.Start start) implements Event {}
@@ -157,12 +157,12 @@ public final class Trace {
         return !states.isEmpty();
     }
 
-    void delivered(long time, Parcel parcel) {
-        add(new Event.Delivered(time, parcel));
+    void delivered(long time, Packet packet) {
+        add(new Event.Delivered(time, packet));
     }
 
-    void lost(long time, Parcel parcel, Loss why) {
-        add(new Event.Lost(time, parcel, why));
+    void lost(long time, Packet packet, Loss why) {
+        add(new Event.Lost(time, packet, why));
     }
 
     /** Adds an event as text. */
@@ -193,9 +193,9 @@ public final class Trace {
 
     private static String line(Event event) {
         String what = switch (event) {
-            case Event.Delivered(var time, var parcel) -> route(parcel, "→") + "  " + parcel;
-            case Event.Lost(var time, var parcel, var why) ->
-                route(parcel, "✗") + "  " + parcel + " (" + why.text + ")";
+            case Event.Delivered(var time, var packet) -> route(packet, "→") + "  " + packet;
+            case Event.Lost(var time, var packet, var why) ->
+                route(packet, "✗") + "  " + packet + " (" + why.text + ")";
             case Event.Started(var time, var start) -> "S" + start.server() + " is running";
             case Event.Stepped(var time, var step) ->
                 "S" + step.server() + "  " + step.effects().rules();
@@ -206,7 +206,7 @@ public final class Trace {
         return String.format(Locale.ROOT, "%12.6f ms  %s", event.time() / 1e6, what);
     }
 
-    private static String route(Parcel parcel, String arrow) {
-        return "S" + parcel.from() + " " + arrow + " S" + parcel.to();
+    private static String route(Packet packet, String arrow) {
+        return "S" + packet.from() + " " + arrow + " S" + packet.to();
     }
 }

@@ -4,7 +4,7 @@
  *
  * <p>{@link io.raftkv.raft.sim.Simulation} provides time and randomness. {@link io.raftkv.raft.sim.SimulatedNetwork}
  * loses, delays and duplicates messages. {@link io.raftkv.raft.sim.SimulatedDisk} loses unforced data when the power
- * fails. {@link io.raftkv.raft.sim.SimulatedClock} is the clock of one server. {@link io.raftkv.raft.sim.Guarantees}
+ * fails. {@link io.raftkv.raft.sim.SimulatedClock} is the clock of one server. {@link io.raftkv.raft.sim.internal.Guarantees}
  * checks the paper's Figure 3 after each event. The servers are the same {@link io.raftkv.raft.node.RaftNode}s that run
  * in production.
  *

@@ -6,7 +6,7 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.sim.Link;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,9 +90,9 @@ class QuiescenceTest {
         var ownMessages = new TreeSet<Long>();
         var heartbeats = new ArrayList<Long>();
         long leader = hosts.machines.leaders().getFirst();
-        hosts.machines.network().observe((parcel, time) -> {
-            if (parcel.from() == leader) {
-                (parcel instanceof Parcel.OfFreight ? heartbeats : ownMessages).add(hosts.simulation.now());
+        hosts.machines.network().observe((packet, time) -> {
+            if (packet.from() == leader) {
+                (packet instanceof Packet.OfRoutedMessage ? heartbeats : ownMessages).add(hosts.simulation.now());
             }
         });
 

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.storage.FaultyDisk;
 import io.raftkv.raft.sim.SimulatedDisk;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FaultyDisk;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import java.io.DataInput;

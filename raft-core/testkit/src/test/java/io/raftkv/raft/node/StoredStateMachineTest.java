@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.storage.FaultyDisk;
+import io.raftkv.raft.internal.storage.FreeSpace;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.session.FileSum;
 import io.raftkv.raft.session.Sum;
 import io.raftkv.raft.sim.SimulatedDisk;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.FaultyDisk;
-import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;

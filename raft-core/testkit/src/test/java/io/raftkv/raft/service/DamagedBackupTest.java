@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.internal.storage.DiskFiles;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.OnDiskState;
 import io.raftkv.raft.node.StoredStateMachine;
 import io.raftkv.raft.session.ClientSessions;
 import io.raftkv.raft.session.Sum;
-import io.raftkv.raft.sim.FuzzTarget;
 import io.raftkv.raft.sim.SimulatedDisk;
+import io.raftkv.raft.sim.internal.FuzzTarget;
 import io.raftkv.raft.storage.Disk;
-import io.raftkv.raft.storage.DiskFiles;
 import io.raftkv.raft.storage.DiskInput;
 import io.raftkv.raft.storage.StorageException;
 import java.io.ByteArrayInputStream;

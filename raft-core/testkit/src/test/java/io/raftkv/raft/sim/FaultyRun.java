@@ -3,6 +3,7 @@ package io.raftkv.raft.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.EntryType;
+import io.raftkv.raft.internal.storage.RaftStorage;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -11,7 +12,6 @@ import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.sim.RandomFaults.Subject;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -113,7 +113,7 @@ class FullDiskTest {
         long term = cluster.node(leader).status().term() - termsAgo;
         for (long follower : followersOf(cluster)) {
             var notice = new Notice(follower, leader, term, Notice.Kind.DISK_FULL, List.of());
-            cluster.network().send(new Parcel.OfMessage(notice));
+            cluster.network().send(new Packet.OfMessage(notice));
         }
         simulation.runFor(Duration.ofMillis(100));
 
@@ -130,7 +130,7 @@ class FullDiskTest {
         assertThat(answerTo(cluster, leader, WRITE)).isCompleted();
         long written = cluster.node(leader).status().commitIndex();
         cluster.network()
-                .hold(parcel -> parcel instanceof Parcel.OfMessage(ForwardedRead read)
+                .hold(packet -> packet instanceof Packet.OfMessage(ForwardedRead read)
                         && read.from() == follower
                         && !isQuestion(read));
         CompletableFuture<Long> read = cluster.node(follower).read();
@@ -162,18 +162,18 @@ class FullDiskTest {
                         new ForwardedReadResponse.Refused(from, to, term, 0),
                         new ForwardedRead(from, to, term, QUESTION_OF_BUILD_1814),
                         new ForwardedReadResponse.Granted(from, to, term, QUESTION_OF_BUILD_1814, 0))
-                .forEach(notice -> cluster.network().send(new Parcel.OfMessage(notice)));
+                .forEach(notice -> cluster.network().send(new Packet.OfMessage(notice)));
     }
 
     @Test
     void writeThatAFollowerForwardsBeforeItKnowsIsRefused() {
         var cluster = cluster(5);
         long follower = followersOf(cluster).getLast();
-        cluster.network().hold(parcel -> parcel.to() == follower && parcel instanceof Parcel.OfMessage(Notice notice));
+        cluster.network().hold(packet -> packet.to() == follower && packet instanceof Packet.OfMessage(Notice notice));
         fillAllFollowersButTheLast(cluster);
         cluster.network().held().forEach(cluster.network()::drop);
         var isForwarded = new AtomicBoolean();
-        cluster.network().observe((parcel, arrival) -> isForwarded.compareAndSet(false, isForward(parcel)));
+        cluster.network().observe((packet, arrival) -> isForwarded.compareAndSet(false, isForward(packet)));
 
         CompletableFuture<Long> write = cluster.node(follower).propose(command(WRITE));
         CompletableFuture<Long> makesRoom = cluster.node(follower).propose(command(MAKES_ROOM));
@@ -188,7 +188,7 @@ class FullDiskTest {
     void lateCopyOfARefusedWriteIsNotTakenWhenThereIsRoomAgain() {
         var cluster = cluster(5);
         List<Long> refused = observeRefusals(cluster);
-        Parcel forward = holdForwardedWrite(cluster);
+        Packet forward = holdForwardedWrite(cluster);
         fillAllFollowersButTheLast(cluster);
         cluster.network().deliverCopy(forward);
         simulation.runFor(Duration.ofSeconds(1));
@@ -205,7 +205,7 @@ class FullDiskTest {
     @Test
     void lateCopyOfATakenWriteIsNotRefused() {
         var cluster = cluster(5);
-        Parcel forward = holdForwardedWrite(cluster);
+        Packet forward = holdForwardedWrite(cluster);
         cluster.network().deliverCopy(forward);
         fillAllFollowersButTheLast(cluster);
         List<Long> refused = observeRefusals(cluster);
@@ -220,7 +220,7 @@ class FullDiskTest {
     @Test
     void restartedLeaderRefusesNoCopyOfWhatItMayHaveTakenBefore() {
         var cluster = cluster(5);
-        Parcel forward = holdForwardedWrite(cluster);
+        Packet forward = holdForwardedWrite(cluster);
         cluster.network().deliverCopy(forward);
         simulation.runFor(Duration.ofSeconds(1));
         cluster.crash(forward.to());
@@ -245,11 +245,11 @@ class FullDiskTest {
         CompletableFuture<Long> makesRoom = cluster.node(follower).propose(command(MAKES_ROOM));
         simulation.runFor(Duration.ofMillis(100));
         var sent = (ForwardedProposals)
-                ((Parcel.OfMessage) cluster.network().held().getFirst()).message();
+                ((Packet.OfMessage) cluster.network().held().getFirst()).message();
 
         var numbers = List.of(sent.proposals().getFirst().number());
         cluster.network()
-                .send(new Parcel.OfMessage(
+                .send(new Packet.OfMessage(
                         new ProposalsRefused(sent.to(), follower, sent.term(), numbers, Refusal.TOO_MANY_UNCOMMITTED)));
         simulation.runFor(Duration.ofMillis(100));
 
@@ -258,25 +258,25 @@ class FullDiskTest {
 
     private static List<Long> observeRefusals(SimulatedCluster<Long> cluster) {
         var refused = new ArrayList<Long>();
-        cluster.network().observe((parcel, arrival) -> {
-            if (parcel instanceof Parcel.OfMessage(ProposalsRefused refusal)) {
+        cluster.network().observe((packet, arrival) -> {
+            if (packet instanceof Packet.OfMessage(ProposalsRefused refusal)) {
                 refused.addAll(refusal.numbers());
-            } else if (parcel instanceof Parcel.OfMessage(Notice notice)) {
+            } else if (packet instanceof Packet.OfMessage(Notice notice)) {
                 refused.addAll(notice.refused());
             }
         });
         return refused;
     }
 
-    private Parcel holdForwardedWrite(SimulatedCluster<Long> cluster) {
+    private Packet holdForwardedWrite(SimulatedCluster<Long> cluster) {
         cluster.network().hold(FullDiskTest::isForward);
         cluster.node(followersOf(cluster).getLast()).propose(command(WRITE));
         simulation.runFor(Duration.ofMillis(100));
         return cluster.network().held().getFirst();
     }
 
-    private static boolean isForward(Parcel parcel) {
-        return parcel instanceof Parcel.OfMessage(ForwardedProposals proposals);
+    private static boolean isForward(Packet packet) {
+        return packet instanceof Packet.OfMessage(ForwardedProposals proposals);
     }
 
     private void fillAllFollowersButTheLast(SimulatedCluster<Long> cluster) {

@@ -59,7 +59,7 @@ class ProposalsAcrossTermsTest {
     @Test
     void proposalThatArrivesTooLateAtTheOldLeaderTakesEffectOnce() {
         start(1);
-        cluster.network().hold(parcel -> parcel.from() == follower(0) && parcel.to() == leader);
+        cluster.network().hold(packet -> packet.from() == follower(0) && packet.to() == leader);
         propose(follower(0));
         var unused = cluster.node(leader).transferLeadership(follower(1));
         simulation.runUntil(answers.getFirst()::isDone, TIMEOUT);

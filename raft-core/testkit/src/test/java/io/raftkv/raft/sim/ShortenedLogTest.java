@@ -60,9 +60,9 @@ class ShortenedLogTest {
         propose(WRITE, COMMANDS_PER_SEGMENT + 10);
         long received = cluster.node(leader).raft().log().lastIndex();
         cluster.network()
-                .hold(parcel -> parcel instanceof Parcel.OfMessage(var message)
+                .hold(packet -> packet instanceof Packet.OfMessage(var message)
                         && (message instanceof TimeoutNow
-                                || (parcel.to() == slow
+                                || (packet.to() == slow
                                         && message instanceof AppendEntries append
                                         && !append.entries().isEmpty())));
         propose(WRITE, 2);
@@ -86,7 +86,7 @@ class ShortenedLogTest {
         };
         simulation.runFor(Duration.ofSeconds(3));
         assertThat(journals.get(leader).openSnapshots).isOne();
-        cluster.network().hold(parcel -> parcel instanceof Parcel.OfMessage(TimeoutNow any));
+        cluster.network().hold(packet -> packet instanceof Packet.OfMessage(TimeoutNow any));
 
         cluster.disk(leader).leaveRoomFor(RESERVE_BYTES / 2);
         assertThat(simulation.runUntil(() -> journals.get(leader).openSnapshots == 0, Duration.ofSeconds(3)))

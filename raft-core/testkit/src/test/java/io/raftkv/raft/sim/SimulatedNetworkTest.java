@@ -169,10 +169,10 @@ class SimulatedNetworkTest {
 
     @Test
     void heldMessagesArriveWhenTheyAreDelivered() {
-        network.hold(parcel -> parcel.to() == 2);
+        network.hold(packet -> packet.to() == 2);
         sendTerms(3);
         assertThat(network.isBusy()).isFalse();
-        List<Parcel> held = network.held();
+        List<Packet> held = network.held();
         network.deliverCopy(held.get(1));
         network.deliver(held.get(1));
         network.drop(held.get(0));
@@ -183,7 +183,7 @@ class SimulatedNetworkTest {
 
     @Test
     void releasedMessagesGoOnAndLaterOnesAreNotHeld() {
-        network.hold(parcel -> true);
+        network.hold(packet -> true);
         sendOne();
         assertThat(second.messages).isEmpty();
         network.release();
@@ -195,7 +195,7 @@ class SimulatedNetworkTest {
 
     @Test
     void cutLinkHoldsNothing() {
-        network.hold(parcel -> true);
+        network.hold(packet -> true);
         network.cut(List.of(THERE));
         sendTerms(1);
         assertThat(network.held()).isEmpty();

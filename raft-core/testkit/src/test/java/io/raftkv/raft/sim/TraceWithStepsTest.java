@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.Recording;
+import io.raftkv.raft.sim.internal.TraceRecording;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

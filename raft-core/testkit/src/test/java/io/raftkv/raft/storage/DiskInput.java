@@ -2,8 +2,15 @@ package io.raftkv.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.raft.sim.FuzzTarget;
+import io.raftkv.raft.internal.storage.CheckedBlock;
+import io.raftkv.raft.internal.storage.DiskFiles;
+import io.raftkv.raft.internal.storage.Frame;
+import io.raftkv.raft.internal.storage.FrameChecksum;
+import io.raftkv.raft.internal.storage.Sector;
+import io.raftkv.raft.internal.storage.Segment;
+import io.raftkv.raft.internal.storage.VoteFile;
 import io.raftkv.raft.sim.SimulatedDisk;
+import io.raftkv.raft.sim.internal.FuzzTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,15 +43,15 @@ public final class DiskInput {
 
     private DiskInput() {}
 
-    static SimulatedDisk emptyDisk() {
+    public static SimulatedDisk emptyDisk() {
         return new SimulatedDisk("fuzzed", new Random(1));
     }
 
-    static String journalPath(long number) {
+    public static String journalPath(long number) {
         return "journal/" + "0".repeat(17) + number + ".journal";
     }
 
-    static byte[] of(SimulatedDisk disk) throws IOException {
+    public static byte[] of(SimulatedDisk disk) throws IOException {
         var parts = new ArrayList<byte[]>();
         for (String path : disk.paths()) {
             assertThat(PATHS).as("the files that are fuzzed").contains(path);
@@ -62,7 +69,7 @@ public final class DiskInput {
     }
 
     /** The input in which the eight bytes at an offset of a file have another value. */
-    static byte[] changed(byte[] input, String path, long offset, long value) throws IOException {
+    public static byte[] changed(byte[] input, String path, long offset, long value) throws IOException {
         var disk = toDisk(input);
         try (var file = disk.open(path)) {
             file.write(new ByteBuffer[] {ByteBuffer.allocate(Long.BYTES).putLong(0, value)}, offset);
@@ -70,7 +77,7 @@ public final class DiskInput {
         return of(disk);
     }
 
-    static SimulatedDisk toDisk(byte[] input) throws IOException {
+    public static SimulatedDisk toDisk(byte[] input) throws IOException {
         var disk = emptyDisk();
         for (byte[] part : FuzzTarget.split(input, MAX_PARTS)) {
             if (part.length > 0) {

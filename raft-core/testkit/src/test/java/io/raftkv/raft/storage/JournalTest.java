@@ -1,10 +1,11 @@
 package io.raftkv.raft.storage;
 
-import static io.raftkv.raft.storage.StoredServer.IDENTITY;
+import static io.raftkv.raft.internal.storage.StoredServer.IDENTITY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.internal.storage.FaultyDisk;
 import io.raftkv.raft.sim.SimulatedDisk;
 import java.io.IOException;
 import java.util.ArrayList;

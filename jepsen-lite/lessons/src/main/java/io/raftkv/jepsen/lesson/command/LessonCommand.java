@@ -1,21 +1,20 @@
 package io.raftkv.jepsen.lesson.command;
-import io.raftkv.raft.storage.FileTrouble;
-import picocli.CommandLine;
-import io.raftkv.jepsen.command.Subcommand;
-import io.raftkv.jepsen.command.JepsenLite;
 
+import io.raftkv.jepsen.command.Subcommand;
 import io.raftkv.jepsen.lesson.Lesson;
 import io.raftkv.jepsen.lesson.Stage;
 import io.raftkv.jepsen.lesson.script.Lessons;
 import io.raftkv.jepsen.lesson.show.Guesses;
 import io.raftkv.jepsen.lesson.show.LessonPage;
 import io.raftkv.jepsen.lesson.show.Transcript;
+import io.raftkv.raft.internal.storage.FileTrouble;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;

@@ -15,7 +15,7 @@ import io.raftkv.jepsen.lesson.delivery.AtMostOnce;
 import io.raftkv.jepsen.lesson.delivery.Delivery;
 import io.raftkv.jepsen.lesson.delivery.ExactlyOnce;
 import io.raftkv.jepsen.lesson.mistake.RenumberedWrites;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;

@@ -5,7 +5,7 @@ import io.raftkv.jepsen.lesson.Client;
 import io.raftkv.jepsen.lesson.Server;
 import io.raftkv.jepsen.lesson.clock.StampingClock;
 import io.raftkv.jepsen.lesson.clock.Timestamp;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 
 /**
  * A number for which the write with the latest timestamp wins. A write that loses is acknowledged like any other.

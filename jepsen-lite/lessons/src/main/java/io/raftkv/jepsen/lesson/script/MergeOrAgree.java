@@ -14,7 +14,7 @@ import io.raftkv.jepsen.lesson.crdt.GrowingCounter;
 import io.raftkv.jepsen.lesson.crdt.Mergeable;
 import io.raftkv.jepsen.lesson.crdt.ObservedRemoveSet;
 import io.raftkv.jepsen.lesson.mistake.AddingCounter;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ import io.raftkv.jepsen.lesson.StoreCluster;
 import io.raftkv.jepsen.lesson.mistake.ForgetfulSession;
 import io.raftkv.jepsen.lesson.session.LatestSeen;
 import io.raftkv.jepsen.lesson.session.ReadSession;
-import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.time.Duration;
 import java.util.List;
 

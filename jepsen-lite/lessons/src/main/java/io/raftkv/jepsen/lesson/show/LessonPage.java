@@ -2,7 +2,6 @@ package io.raftkv.jepsen.lesson.show;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.raft.playback.ExplorerPage;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -10,6 +9,7 @@ import io.raftkv.jepsen.lesson.Excerpt;
 import io.raftkv.jepsen.lesson.Lesson;
 import io.raftkv.jepsen.lesson.Recording;
 import io.raftkv.jepsen.lesson.Step;
+import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
 import java.util.List;
 
@@ -35,7 +35,12 @@ public final class LessonPage {
                 .replace("{{style.css}}", ExplorerPage.resource("style.css") + read("lessons.css"))
                 .replace("{{lessons}}", embedded(recordings))
                 .replace("{{sources}}", embedded(sources))
-                .replace("{{scripts}}", ExplorerPage.resource("dom.js") + ExplorerPage.resource("source.js") + read("diagram.js") + read("lessons.js"));
+                .replace(
+                        "{{scripts}}",
+                        ExplorerPage.resource("dom.js")
+                                + ExplorerPage.resource("source.js")
+                                + read("diagram.js")
+                                + read("lessons.js"));
     }
 
     private static JsonObject json(Recording recording) {

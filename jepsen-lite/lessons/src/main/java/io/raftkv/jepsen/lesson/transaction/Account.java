@@ -7,9 +7,9 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.jepsen.lesson.Client;
 import io.raftkv.jepsen.lesson.Reply;
 import io.raftkv.jepsen.lesson.Server;
-import io.raftkv.jepsen.workload.Etcd;
-import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -3,8 +3,8 @@ package io.raftkv.jepsen.lesson.transaction;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.jepsen.lesson.Client;
-import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.Etcd;
 import java.util.concurrent.CompletableFuture;
 
 /**

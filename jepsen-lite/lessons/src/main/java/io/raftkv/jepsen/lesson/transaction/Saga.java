@@ -2,9 +2,9 @@ package io.raftkv.jepsen.lesson.transaction;
 
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.jepsen.lesson.Client;
-import io.raftkv.jepsen.workload.Etcd;
-import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.jepsen.workload.internal.Etcd;
+import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.concurrent.CompletableFuture;
 
 /**

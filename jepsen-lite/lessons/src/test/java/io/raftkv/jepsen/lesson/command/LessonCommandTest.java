@@ -1,9 +1,9 @@
 package io.raftkv.jepsen.lesson.command;
-import io.raftkv.jepsen.command.JepsenLite;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.jepsen.command.JepsenLite;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;

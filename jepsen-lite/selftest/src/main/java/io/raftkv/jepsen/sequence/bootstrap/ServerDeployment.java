@@ -19,7 +19,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.jepsen.sequence.CommandResult;
 import io.raftkv.jepsen.sequence.KvCluster;
 import io.raftkv.jepsen.sequence.bootstrap.Deployment.Ack;
-import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.internal.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.KvServer;
 import java.io.IOException;

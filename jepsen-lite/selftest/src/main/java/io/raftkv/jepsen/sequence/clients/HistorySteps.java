@@ -5,7 +5,7 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.eventually;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireRefusal;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireThrows;
-import static io.raftkv.jepsen.workload.Etcd.bytes;
+import static io.raftkv.jepsen.workload.internal.Etcd.bytes;
 
 import io.raftkv.client.Delete;
 import io.raftkv.client.HistoryCompactedException;

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.sequence.clients;
 
 import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
-import static io.raftkv.jepsen.workload.Etcd.bytes;
+import static io.raftkv.jepsen.workload.internal.Etcd.bytes;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Compare;

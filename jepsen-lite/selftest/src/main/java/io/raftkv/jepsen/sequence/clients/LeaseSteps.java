@@ -6,7 +6,7 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireEqual;
 import static io.raftkv.jepsen.sequence.ScenarioFailure.requireRefusal;
 import static io.raftkv.jepsen.sequence.SequenceRun.inBackground;
-import static io.raftkv.jepsen.workload.Etcd.bytes;
+import static io.raftkv.jepsen.workload.internal.Etcd.bytes;
 
 import io.raftkv.client.Delete;
 import io.raftkv.client.HeldLock;

@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.sequence.clients;
 
-import static io.raftkv.jepsen.workload.Etcd.bytes;
+import static io.raftkv.jepsen.workload.internal.Etcd.bytes;
 
 import io.raftkv.client.KeyRange;
 import io.raftkv.jepsen.sequence.SequenceRun;

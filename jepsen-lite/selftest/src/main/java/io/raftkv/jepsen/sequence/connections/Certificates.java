@@ -4,13 +4,13 @@ import static io.raftkv.jepsen.sequence.ScenarioFailure.require;
 
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.raftkv.common.tls.Identity;
+import io.raftkv.common.tls.PemFile;
+import io.raftkv.common.tls.SelfSigned;
 import io.raftkv.jepsen.sequence.KvCluster;
 import io.raftkv.jepsen.sequence.PeerNetwork;
 import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.connections.Client.Protocol;
-import io.raftkv.raft.tls.Identity;
-import io.raftkv.raft.tls.PemFile;
-import io.raftkv.raft.tls.SelfSigned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

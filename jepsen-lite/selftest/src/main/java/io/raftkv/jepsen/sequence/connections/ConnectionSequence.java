@@ -16,7 +16,7 @@ import io.raftkv.jepsen.sequence.SequenceRun;
 import io.raftkv.jepsen.sequence.SequenceRun.Step;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import io.raftkv.jepsen.sequence.connections.Client.Protocol;
-import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.internal.http2.Http2;
 import io.raftkv.server.faults.Wire;
 import java.io.IOException;
 import java.nio.file.Files;

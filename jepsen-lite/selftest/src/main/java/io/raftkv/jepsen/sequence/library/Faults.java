@@ -21,7 +21,7 @@ import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.service.RaftClient;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
-import io.raftkv.raft.sim.Partitions;
+import io.raftkv.raft.sim.internal.Partitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,7 +103,8 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
                 .withDelays(Duration.ZERO, Duration.ofMillis(400))
                 .withLoss(30);
         List<Member> all = cluster.members();
-        all.forEach(from -> all.forEach(to -> run.network().wire(from.id, to.id).setConditions(ProxyNetwork.onWire(bad))));
+        all.forEach(
+                from -> all.forEach(to -> run.network().wire(from.id, to.id).setConditions(ProxyNetwork.onWire(bad))));
         pause();
         run.network().reconnect(run.pick(all).id);
         pause();

@@ -17,7 +17,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.jepsen.sequence.KvCluster;
 import io.raftkv.jepsen.sequence.SequenceRun;
-import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.internal.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.observe.HttpEndpoints;
 import java.net.InetSocketAddress;

@@ -6,7 +6,7 @@ import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.report.MessageRow;
-import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.report.RunTrace;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** A sequence as a run. It injects its own faults and checks each step itself, so this class only records what the worker says. */
-final class SequenceWorld implements World, Retelling {
+final class SequenceWorld implements World, RunTrace {
 
     private static final String CHECK = "sequence";
     private static final int NOTES_SHOWN = 12;

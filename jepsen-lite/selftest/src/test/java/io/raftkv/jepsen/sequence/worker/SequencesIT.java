@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.jepsen.os.Shell;
 import io.raftkv.jepsen.run.Plan;
-import io.raftkv.jepsen.run.Runner;
+import io.raftkv.jepsen.run.internal.Runner;
 import io.raftkv.jepsen.sequence.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.apply;
-import io.raftkv.common.command.YamlFile;
 
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.internal.ControlCharacters;
+import io.raftkv.common.command.YamlFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

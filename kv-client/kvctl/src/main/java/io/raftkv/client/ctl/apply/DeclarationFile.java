@@ -1,6 +1,4 @@
 package io.raftkv.client.ctl.apply;
-import io.raftkv.common.command.YamlFile;
-import io.raftkv.common.command.YamlValue;
 
 import static io.raftkv.client.ctl.apply.Declaration.ROOT;
 
@@ -9,6 +7,8 @@ import io.raftkv.client.Credentials;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.Member;
 import io.raftkv.client.Permission;
+import io.raftkv.common.command.YamlFile;
+import io.raftkv.common.command.YamlValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.raftkv.client.ctl.backup;
-import io.raftkv.client.internal.Origin;
 
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.internal.ControlCharacters;
+import io.raftkv.client.internal.Origin;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.backup;
-import io.raftkv.client.internal.SnapshotLabel;
-import io.raftkv.client.internal.BackupCatalog;
 
+import io.raftkv.client.internal.BackupCatalog;
+import io.raftkv.client.internal.SnapshotLabel;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;

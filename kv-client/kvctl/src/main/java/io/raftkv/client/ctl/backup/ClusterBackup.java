@@ -1,6 +1,4 @@
 package io.raftkv.client.ctl.backup;
-import io.raftkv.client.internal.Origin;
-import io.raftkv.client.internal.BackupCatalog;
 
 import io.raftkv.client.Backups;
 import io.raftkv.client.Endpoint;
@@ -11,7 +9,9 @@ import io.raftkv.client.MemberStatus;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.UnavailableException;
 import io.raftkv.client.ctl.command.GlobalOptions;
+import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.client.internal.ControlCharacters;
+import io.raftkv.client.internal.Origin;
 import io.raftkv.common.command.Sizes;
 import java.io.IOException;
 import java.io.PrintWriter;

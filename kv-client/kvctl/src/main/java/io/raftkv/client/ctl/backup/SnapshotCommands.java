@@ -1,6 +1,4 @@
 package io.raftkv.client.ctl.backup;
-import io.raftkv.client.internal.Origin;
-import io.raftkv.client.internal.BackupCatalog;
 
 import io.raftkv.client.Backups;
 import io.raftkv.client.Endpoint;
@@ -12,6 +10,8 @@ import io.raftkv.client.ctl.backup.BackupEndpoints.Answer;
 import io.raftkv.client.ctl.cluster.EndpointHealthCheck;
 import io.raftkv.client.ctl.command.KvutlCommand;
 import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.internal.BackupCatalog;
+import io.raftkv.client.internal.Origin;
 import io.raftkv.common.LockFile;
 import io.raftkv.common.ProgressLines;
 import java.io.IOException;

@@ -1,22 +1,22 @@
 package io.raftkv.client.ctl.command;
-import io.raftkv.common.command.CommandWords;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
-import io.raftkv.client.ServerPort;
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.ctl.format.ByteFormat;
-import io.raftkv.client.internal.ControlCharacters;
 import io.raftkv.client.ctl.format.FieldsFormat;
 import io.raftkv.client.ctl.format.JsonFormat;
 import io.raftkv.client.ctl.format.OutputFormat;
 import io.raftkv.client.ctl.format.SimpleFormat;
 import io.raftkv.client.ctl.format.TableFormat;
+import io.raftkv.client.internal.ControlCharacters;
+import io.raftkv.client.internal.ServerPort;
 import io.raftkv.common.ProgressLines;
 import io.raftkv.common.ShellWords;
+import io.raftkv.common.command.CommandWords;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;

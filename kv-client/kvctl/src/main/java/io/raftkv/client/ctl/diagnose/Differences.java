@@ -1,8 +1,8 @@
 package io.raftkv.client.ctl.diagnose;
-import io.raftkv.client.internal.Problem;
-import io.raftkv.client.internal.Finding;
 
 import io.raftkv.client.Member;
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;

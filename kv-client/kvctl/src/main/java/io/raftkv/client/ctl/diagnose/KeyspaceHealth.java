@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.diagnose;
+
 import io.raftkv.client.internal.Finding;
 import io.raftkv.client.internal.Problem;
-
 import io.raftkv.common.PrometheusText.Series;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl.diagnose;
-import io.raftkv.client.internal.Problem;
-import io.raftkv.client.internal.Finding;
 
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

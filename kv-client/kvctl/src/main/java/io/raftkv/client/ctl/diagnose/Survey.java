@@ -7,7 +7,7 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
-import io.raftkv.client.ServerPort;
+import io.raftkv.client.internal.ServerPort;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

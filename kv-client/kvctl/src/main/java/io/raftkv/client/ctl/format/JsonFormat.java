@@ -1,5 +1,4 @@
 package io.raftkv.client.ctl.format;
-import io.raftkv.client.internal.EtcdJson;
 
 import io.raftkv.client.Alarm;
 import io.raftkv.client.AlarmList;
@@ -25,6 +24,7 @@ import io.raftkv.client.PutResult;
 import io.raftkv.client.TxnResult;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchEvents;
+import io.raftkv.client.internal.EtcdJson;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

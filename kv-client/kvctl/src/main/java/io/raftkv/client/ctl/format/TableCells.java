@@ -1,5 +1,4 @@
 package io.raftkv.client.ctl.format;
-import io.raftkv.common.command.Sizes;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.KeyRange;
@@ -7,6 +6,7 @@ import io.raftkv.client.KeyValue;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.ctl.format.OutputFormat.Columns;
+import io.raftkv.common.command.Sizes;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;

@@ -1,5 +1,4 @@
 package io.raftkv.client.ctl.format;
-import io.raftkv.common.command.AsciiTable;
 
 import io.raftkv.client.AlarmList;
 import io.raftkv.client.AuthStatus;
@@ -18,6 +17,7 @@ import io.raftkv.client.Permissions;
 import io.raftkv.client.PutResult;
 import io.raftkv.client.TxnResult;
 import io.raftkv.client.WatchEvents;
+import io.raftkv.common.command.AsciiTable;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

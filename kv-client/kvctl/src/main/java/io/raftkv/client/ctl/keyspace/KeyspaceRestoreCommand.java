@@ -1,10 +1,10 @@
 package io.raftkv.client.ctl.keyspace;
 
 import io.raftkv.client.Backups;
-import io.raftkv.client.internal.BackupCatalog;
 import io.raftkv.client.ctl.backup.SnapshotCommands;
 import io.raftkv.client.ctl.command.LostException;
 import io.raftkv.client.ctl.command.Subcommand;
+import io.raftkv.client.internal.BackupCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,4 @@
 package io.raftkv.client.ctl.diagnose;
-import io.raftkv.client.internal.Problem;
-import io.raftkv.client.internal.Finding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +7,8 @@ import io.raftkv.client.HashKvResult;
 import io.raftkv.client.Header;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
+import io.raftkv.client.internal.Finding;
+import io.raftkv.client.internal.Problem;
 import io.raftkv.client.internal.Report;
 import java.time.Duration;
 import java.time.Instant;

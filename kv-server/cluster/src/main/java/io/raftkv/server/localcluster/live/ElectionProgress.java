@@ -15,6 +15,8 @@ import java.util.Set;
 /**
  * Says why a starting cluster has no leader, by the furthest stage that any election has reached. It reads the messages in
  * the traces and not the rules, because a student's core names no rules. For use by one thread.
+ *
+ * @hidden
  */
 @Internal
 public final class ElectionProgress implements AutoCloseable {

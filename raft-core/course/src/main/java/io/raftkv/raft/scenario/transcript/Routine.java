@@ -6,7 +6,7 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Rule;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.scenario.Event;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
@@ -34,7 +34,7 @@ final class Routine {
     boolean covers(Event event) {
         return switch (event) {
             case Event.Stepped stepped -> covers(stepped);
-            case Event.Lost(long time, Parcel.OfMessage(var message), var why)
+            case Event.Lost(long time, Packet.OfMessage(var message), var why)
             when messages.contains(message) -> {
                 lost++;
                 yield true;

@@ -8,7 +8,7 @@ import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
 import io.raftkv.raft.scenario.View;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import java.util.function.Consumer;
 
 /** Records a scenario for the explorer. */
@@ -53,7 +53,7 @@ public final class ScenarioRecording implements Audience {
             case Event.Stepped stepped -> recording.stepped(stepped.step().at(stepped.time()));
             case Event.PartArrived(long time, var part) ->
                 recording.happened(time, part.to(), "from S" + part.from() + ": " + Words.of(part));
-            case Event.Lost(long time, Parcel.OfMessage(var message), var why) -> recording.lost(time, message, why);
+            case Event.Lost(long time, Packet.OfMessage(var message), var why) -> recording.lost(time, message, why);
             case Event.Lost(long time, var part, var why) ->
                 recording.happened(time, part.to(), "not received: " + Words.of(part) + " (" + why + ")");
             case Event.Noted(long time, long server, var text) -> recording.happened(time, server, text);

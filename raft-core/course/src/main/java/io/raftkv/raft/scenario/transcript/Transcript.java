@@ -118,11 +118,11 @@ public final class Transcript implements Audience {
                 event(time, lifelines.end(server), "S" + server + " " + how);
             case Event.PartArrived(long time, var part) ->
                 event(time, lifelines.arrow(part.from(), part.to(), Lifelines.Arrow.ARRIVES), Words.of(part));
-            case Event.Lost(long time, var parcel, var why) ->
+            case Event.Lost(long time, var packet, var why) ->
                 event(
                         time,
-                        lifelines.arrow(parcel.from(), parcel.to(), Lifelines.Arrow.IS_LOST),
-                        Words.of(parcel) + " (" + why + ")");
+                        lifelines.arrow(packet.from(), packet.to(), Lifelines.Arrow.IS_LOST),
+                        Words.of(packet) + " (" + why + ")");
             case Event.Noted(long time, long server, var text) ->
                 event(time, lifelines.at(server), "S" + server + ": " + text);
             case Event.Broken(long time, var what) -> {

@@ -23,7 +23,7 @@ import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.core.TimeoutNow;
-import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Packet;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -38,11 +38,11 @@ public final class Words {
 
     private Words() {}
 
-    static String of(Parcel parcel) {
-        return switch (parcel) {
-            case Parcel.OfMessage(var message) -> of(message);
-            case Parcel.OfSnapshot(var part) -> of(part);
-            case Parcel.OfFreight freight -> freight.toString();
+    static String of(Packet packet) {
+        return switch (packet) {
+            case Packet.OfMessage(var message) -> of(message);
+            case Packet.OfSnapshot(var part) -> of(part);
+            case Packet.OfRoutedMessage routed -> routed.toString();
         };
     }
 

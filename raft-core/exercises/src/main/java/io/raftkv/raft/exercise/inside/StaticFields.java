@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the static fields in which a student's core keeps state. Such a core behaves differently in the judge and in
  * separate processes, so its trials prove nothing. Like {@link TraceRecorder}, this class exists once for each examiner.
+ *
+ * @hidden
  */
 @Internal
 public final class StaticFields {

@@ -6,7 +6,7 @@ import static io.raftkv.raft.exercise.stage.PaperRule.EXACTLY_ONCE;
 import static io.raftkv.raft.exercise.stage.PaperRule.FRESH_READ;
 import static java.util.Objects.requireNonNull;
 
-import io.raftkv.jepsen.node.Body;
+import io.raftkv.jepsen.node.internal.Body;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -17,9 +17,9 @@ import static io.raftkv.raft.exercise.stage.PaperRule.STALE_TERM;
 import static io.raftkv.raft.exercise.stage.PaperRule.UP_TO_DATE;
 
 import io.raftkv.jepsen.history.PlainJson;
-import io.raftkv.jepsen.node.Body;
-import io.raftkv.jepsen.node.SteppedNode;
-import io.raftkv.jepsen.trace.LiveTrace;
+import io.raftkv.jepsen.node.internal.Body;
+import io.raftkv.jepsen.node.internal.SteppedNode;
+import io.raftkv.jepsen.trace.internal.LiveTrace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -1,8 +1,8 @@
 package io.raftkv.raft.exercise.stage;
 
 import io.raftkv.jepsen.history.PlainJson;
-import io.raftkv.jepsen.node.Body;
-import io.raftkv.jepsen.node.SteppedNode;
+import io.raftkv.jepsen.node.internal.Body;
+import io.raftkv.jepsen.node.internal.SteppedNode;
 import io.raftkv.raft.node.Recording;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.raftkv.raft.exercise.stage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.raftkv.jepsen.node.SteppedNode;
+import io.raftkv.jepsen.node.internal.SteppedNode;
 import io.raftkv.jepsen.os.TempDirectory;
 import io.raftkv.raft.exercise.course.Unusable;
 import java.io.IOException;

@@ -1,0 +1,145 @@
+package io.raftkv.jepsen.shrink.internal;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.shrink.Shrinker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Looks for a short schedule that repeats a violation of real servers. Unlike for the {@link Shrinker}, each run takes real time
+ * and may go another way. So it tries the likeliest candidates first, keeps each fault together with its end, and finally
+ * measures how often the result fails. For one thread.
+ */
+public final class FaultShrinker {
+    /** How often the shortest schedule is run again. */
+    private static final int REPETITIONS = 3;
+
+    /** How many faults are tried alone. */
+    private static final int SINGLES = 3;
+
+    private static final Duration MARGIN = Duration.ofSeconds(3);
+    private static final Duration WITHOUT_FAULTS = Duration.ofSeconds(10);
+
+    /**
+     * The shortest plan that has failed.
+     *
+     * @param repeated in how many of {@code runs} further runs it has failed in the same way
+     */
+    public record Result(Plan plan, int repeated, int runs) {}
+
+    private final Function<Plan, TestResult> world;
+    private final BooleanSupplier hasTime;
+    private final TestResult failed;
+    private final Finding failure;
+    private Plan shortest;
+
+    /**
+     * Begins with a failed run.
+     *
+     * @param hasTime whether another candidate may be tried; the repetitions follow in any case
+     */
+    public FaultShrinker(TestResult failed, Function<Plan, TestResult> world, BooleanSupplier hasTime) {
+        this.world = world;
+        this.hasTime = hasTime;
+        this.failed = failed;
+        this.shortest = Plan.of(failed.spec(), failed.schedule());
+        this.failure = failureOf(failed);
+    }
+
+    /** The violation that each shorter run must repeat: the last one, which is that of the history if there is one. */
+    public static Finding failureOf(TestResult failed) {
+        return failed.findings().reversed().stream()
+                .filter(finding -> finding.verdict() instanceof Verdict.Invalid)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("a run that does not fail cannot be made shorter"));
+    }
+
+    /** Runs the candidates and the repetitions. */
+    public Result shrink() {
+        Plan whole = shortest;
+        Duration seen = timeOfViolation();
+        List<List<Step>> earlier = episodes(whole.schedule()).stream()
+                .filter(episode -> episode.getFirst().at().compareTo(seen) <= 0)
+                .toList();
+        Duration calm = Collections.min(List.of(WITHOUT_FAULTS, whole.spec().time()));
+        boolean isShort = stillFails(whole.steps(List.of()).until(calm))
+                || earlier.reversed().stream().limit(SINGLES).anyMatch(episode -> stillFails(alone(whole, episode)));
+        if (!isShort && earlier.size() > 1) {
+            Fewer.of(earlier, fewer -> fewer.size() > 1 && stillFails(together(whole, fewer)));
+        }
+        int repeated = 0;
+        for (int run = 0; run < REPETITIONS; run++) {
+            repeated += failsAlike(shortest) ? 1 : 0;
+        }
+        return new Result(shortest, repeated, REPETITIONS);
+    }
+
+    /** A violation follows its cause. The events of a lost write end with the first read that misses it. */
+    private Duration timeOfViolation() {
+        if (!(failure.verdict() instanceof Verdict.Invalid(var text, var kinds, var events)) || events.isEmpty()) {
+            return failed.spec().time();
+        }
+        return Duration.ofNanos(
+                failed.history().events().get(Collections.max(events)).timeNanos());
+    }
+
+    /** The steps of each fault up to its end, in the order of their starts. */
+    private static List<List<Step>> episodes(Schedule schedule) {
+        var all = new ArrayList<List<Step>>();
+        var open = new HashMap<String, List<Step>>();
+        for (Step step : schedule.steps()) {
+            open.computeIfAbsent(step.nemesis(), name -> {
+                        all.add(new ArrayList<>());
+                        return all.getLast();
+                    })
+                    .add(step);
+            if (step.phase() == Step.Phase.END) {
+                open.remove(step.nemesis());
+            }
+        }
+        return all;
+    }
+
+    /** One fault at the beginning of a run. */
+    private static Plan alone(Plan whole, List<Step> episode) {
+        Duration sooner = MARGIN.minus(episode.getFirst().at());
+        return whole.steps(new Schedule(episode).laterBy(sooner).steps())
+                .until(end(whole, episode).plus(sooner));
+    }
+
+    private static Plan together(Plan whole, List<List<Step>> episodes) {
+        Duration end = Collections.max(
+                episodes.stream().map(episode -> end(whole, episode)).toList());
+        var kept = whole.schedule().steps().stream()
+                .filter(step -> episodes.stream().anyMatch(episode -> episode.contains(step)));
+        return whole.steps(kept.toList()).until(end);
+    }
+
+    private static Duration end(Plan whole, List<Step> episode) {
+        return episode.getLast().phase() == Step.Phase.END
+                ? episode.getLast().at().plus(MARGIN)
+                : whole.spec().time();
+    }
+
+    private boolean stillFails(Plan shorter) {
+        if (!hasTime.getAsBoolean() || !failsAlike(shorter)) {
+            return false;
+        }
+        shortest = shorter;
+        return true;
+    }
+
+    private boolean failsAlike(Plan plan) {
+        return world.apply(plan).findings().stream().anyMatch(failure::failsLike);
+    }
+}

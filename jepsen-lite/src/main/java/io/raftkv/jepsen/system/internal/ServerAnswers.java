@@ -1,0 +1,100 @@
+package io.raftkv.jepsen.system.internal;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.node.internal.NodeRequest;
+import io.raftkv.jepsen.node.internal.NodeRequest.Reply;
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Judges from the answers of their clients whether the servers of a described system took part in a run, and in its faults. */
+final class ServerAnswers {
+    private final List<AttachedClient> clients;
+    private final SystemServers servers;
+    private final boolean hasPrograms;
+
+    /** @param hasPrograms false if the clients are lambdas, which may throw where a program must answer */
+    ServerAnswers(List<AttachedClient> clients, SystemServers servers, boolean hasPrograms) {
+        this.clients = clients;
+        this.servers = servers;
+        this.hasPrograms = hasPrograms;
+    }
+
+    /**
+     * Lets a client perform a request. Any thread may call it.
+     *
+     * @throws HarnessException if the answer shows that faults do not reach the servers, so that no run can prove anything
+     */
+    Reply ask(AttachedClient client, NodeRequest request) {
+        long outage = servers.outage();
+        Reply reply = client.ask(request);
+        // A client may hand out ids that it has fetched before.
+        boolean needsServer = NodeRequest.writes(request.function(), request.value())
+                && !request.function().equals("generate");
+        if (needsServer && reply.answer() != null && outage != 0 && outage == servers.outage()) {
+            throw new HarnessException(
+                    client.server() + " accepted a write while all servers were killed or paused, so"
+                            + " the signals have missed them; start must not leave a daemon, and the client must wait for its server");
+        }
+        return reply;
+    }
+
+    /**
+     * Unknown, or valid with a warning; empty if there is nothing to say.
+     *
+     * @param answeredFinalReads the names of the servers that have done so
+     */
+    Optional<Verdict> verdict(Set<String> answeredFinalReads) {
+        return untested().or(() -> warning(answeredFinalReads));
+    }
+
+    private Optional<Verdict> untested() {
+        var mute = serversWithout(hasPrograms ? AttachedClient::hasAnswered : AttachedClient::hasConnected);
+        return clients.stream()
+                .filter(client -> mute.contains(client.server()))
+                .findFirst()
+                .map(client -> new Verdict.Unknown("nothing was tested at " + String.join(", ", mute)
+                        + (hasPrograms
+                                ? ", where no client ever printed an answer: " + client.lastFailure()
+                                        + "; see logs/clients.log, and answer fail or info if a server refuses"
+                                : ", where no client ever connected: " + client.lastFailure())));
+    }
+
+    /** Many systems serve only at their leader, so a server that refuses everything is no reason to fail. */
+    private Optional<Verdict> warning(Set<String> answeredFinalReads) {
+        var never = serversWithout(AttachedClient::hasSucceeded);
+        var noMore = serversWithout(
+                client -> never.contains(client.server()) || answeredFinalReads.contains(client.server()));
+        String text = Stream.of(
+                        never.isEmpty() ? "" : String.join(", ", never) + " never answered ok" + lastFailureAt(never),
+                        noMore.isEmpty() ? "" : String.join(", ", noMore) + " did not answer the final reads")
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        return text.isEmpty() ? Optional.empty() : Optional.of(Finding.warning(text));
+    }
+
+    /** In parentheses; empty if no client of these servers was ever replaced. */
+    private String lastFailureAt(List<String> some) {
+        return clients.stream()
+                .filter(client ->
+                        some.contains(client.server()) && !client.lastFailure().isEmpty())
+                .findFirst()
+                .map(client -> " (" + client.server() + ": " + client.lastFailure() + ")")
+                .orElse("");
+    }
+
+    /** The servers of which no client has a property, in their order. */
+    private List<String> serversWithout(Predicate<AttachedClient> property) {
+        var with = clients.stream().filter(property).map(AttachedClient::server).collect(Collectors.toSet());
+        return clients.stream()
+                .map(AttachedClient::server)
+                .distinct()
+                .filter(server -> !with.contains(server))
+                .toList();
+    }
+}

@@ -1,0 +1,69 @@
+package io.raftkv.jepsen.shrink.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+class FaultShrinkerTest {
+    private static final Plan WHOLE = Plan.of(TestSpec.of("register", "kill+pause", 1), Schedule.parse("""
+            5000ms kill start kill S1
+            8000ms pause start pause S2
+            9000ms kill end restart all
+            12000ms pause end resume all
+            20000ms kill start kill S3
+            24000ms kill end restart all
+            """));
+
+    private static FaultShrinker.Result shrink(Predicate<String> fails, boolean hasTime) {
+        Function<Plan, TestResult> world =
+                plan -> result(plan, fails.test(plan.schedule().toString()));
+        return new FaultShrinker(result(WHOLE, true), world, () -> hasTime).shrink();
+    }
+
+    private static TestResult result(Plan plan, boolean fails) {
+        Verdict verdict = fails ? new Verdict.Invalid("wrong") : new Verdict.Valid("right");
+        return new TestResult(
+                plan.spec(),
+                plan.schedule(),
+                new History(List.of()),
+                List.of(new TestResult.Finding("check", verdict)));
+    }
+
+    @Test
+    void oneFaultThatSufficesMovesToTheBeginningWithItsEnd() {
+        var shrunk = shrink(faults -> faults.contains("pause S2"), true);
+
+        assertThat(shrunk.plan().schedule())
+                .isEqualTo(Schedule.parse("3000ms pause start pause S2\n7000ms pause end resume all"));
+        assertThat(shrunk.plan().spec().time()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(shrunk.repeated()).isEqualTo(3);
+    }
+
+    @Test
+    void faultsThatAreNeededTogetherStay() {
+        var shrunk = shrink(faults -> faults.contains("pause S2") && faults.contains("kill S1"), true);
+
+        assertThat(shrunk.plan().schedule().steps())
+                .isEqualTo(WHOLE.schedule().steps().subList(0, 4));
+    }
+
+    @Test
+    void aViolationThatNeverComesAgainKeepsItsScheduleAndSaysSo() {
+        assertThat(shrink(faults -> false, true)).isEqualTo(new FaultShrinker.Result(WHOLE, 0, 3));
+    }
+
+    @Test
+    void withoutTimeTheWholeScheduleIsRepeated() {
+        assertThat(shrink(faults -> true, false)).isEqualTo(new FaultShrinker.Result(WHOLE, 3, 3));
+    }
+}

@@ -1,0 +1,20 @@
+/**
+ * gRPC over HTTP/2 (RFC 9113) with little work per message, for the members' streams and for {@code kv-server}'s clients.
+ * It is not part of the library's interface. It works with other implementations of gRPC, and services see
+ * an ordinary {@link io.grpc.ServerCall}.
+ *
+ * <p>Netty parses frames and decodes headers. This package replaces what grpc-netty puts on top of that: it writes all
+ * frames of a batch into one buffer, wakes an event loop once for all of them, and needs no promise or task for a message.
+ * {@code benchmarks/docs/server.md} shows how much CPU time that saves.
+ * {@code -Draftkv.http2=grpc-netty} switches back to grpc-netty; see {@link io.raftkv.raft.internal.http2.Http2}.
+ *
+ * <p>Reading order: {@code Stream} and {@code GrpcConnection}, which both sides share; {@link
+ * io.raftkv.raft.internal.http2.GrpcServer} with {@code ServerConnection} and {@code ServedCall}; {@code
+ * LeanChannel} and {@code OutgoingCall} for the other side.
+ *
+ * <p>It accepts messages compressed with gzip, but compresses none. It ignores priorities and never pushes.
+ */
+@Internal
+package io.raftkv.raft.internal.http2;
+
+import io.raftkv.common.Internal;

@@ -1,5 +1,0 @@
-/** The classes that drop, delay or add messages and ticks around the core. {@code Interceptors} lists them in order. */
-@Internal
-package io.raftkv.raft.node.interceptor;
-
-import io.raftkv.common.Internal;

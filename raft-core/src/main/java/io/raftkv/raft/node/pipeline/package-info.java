@@ -1,5 +1,0 @@
-/** The three stages that an entry passes: {@code ConsensusLoop}, {@code LogWriter} and {@code Applier}. Start at the first. */
-@Internal
-package io.raftkv.raft.node.pipeline;
-
-import io.raftkv.common.Internal;

@@ -1,5 +1,0 @@
-/** The requests of this server's clients while they wait for a result. Start at {@code ClientRequests}. */
-@Internal
-package io.raftkv.raft.node.request;
-
-import io.raftkv.common.Internal;

@@ -1,5 +1,0 @@
-/** Takes, sends and receives snapshots (P 7). Start at {@code SnapshotLoop}. */
-@Internal
-package io.raftkv.raft.node.snapshot;
-
-import io.raftkv.common.Internal;
