@@ -335,6 +335,22 @@
         <include>raft-core/README.md</include>
         <include>raft-core/course</include>
         <include>raft-core/course/README.md</include>
+        <include>raft-core/course/src</include>
+        <include>raft-core/course/src/main</include>
+        <include>raft-core/course/src/main/java</include>
+        <include>raft-core/course/src/main/java/io</include>
+        <include>raft-core/course/src/main/java/io/raftkv</include>
+        <include>raft-core/course/src/main/java/io/raftkv/raft</include>
+        <include>raft-core/course/src/main/java/io/raftkv/raft/scenario</include>
+        <include>raft-core/course/src/main/java/io/raftkv/raft/scenario/session</include>
+        <include>raft-core/course/src/main/java/io/raftkv/raft/scenario/session/Sessions.java</include>
+        <include>raft-core/course/src/test</include>
+        <include>raft-core/course/src/test/java</include>
+        <include>raft-core/course/src/test/java/io</include>
+        <include>raft-core/course/src/test/java/io/raftkv</include>
+        <include>raft-core/course/src/test/java/io/raftkv/raft</include>
+        <include>raft-core/course/src/test/java/io/raftkv/raft/core</include>
+        <include>raft-core/course/src/test/java/io/raftkv/raft/core/SessionsTest.java</include>
         <include>raft-core/docs/**</include>
         <include>raft-core/example</include>
         <include>raft-core/example/pom.xml</include>

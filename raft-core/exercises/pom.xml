@@ -93,7 +93,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The project that a student gets. -->
+      <!-- The pom of the project that a student gets. -->
       <resource>
         <directory>src/main/template</directory>
         <targetPath>io/raftkv/raft/exercise/project</targetPath>
@@ -103,141 +103,16 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The rest of that project. As resources of this module, an IDE would take these directories away from raft-core. -->
-            <id>core-and-its-tests</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>raft</directory>
-                  <targetPath>io/raftkv/raft/exercise/raft</targetPath>
-                  <includes>
-                    <include>*.md</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../../jepsen-lite/examples/java</directory>
-                  <targetPath>io/raftkv/raft/exercise/raft</targetPath>
-                  <includes>
-                    <include>Node.java</include>
-                    <include>Json.java</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../docs/book</directory>
-                  <targetPath>io/raftkv/raft/exercise/book</targetPath>
-                  <includes>
-                    <include>?-*.md</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../../jepsen-lite/examples/java</directory>
-                  <targetPath>io/raftkv/raft/exercise/raft/solution</targetPath>
-                  <includes>
-                    <include>Raft.java</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../../jepsen-lite/examples/go</directory>
-                  <targetPath>io/raftkv/raft/exercise/raft</targetPath>
-                  <includes>
-                    <include>node.go</include>
-                    <include>go.mod</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../src/main/java</directory>
-                  <targetPath>io/raftkv/raft/exercise/project/src/main/java</targetPath>
-                  <includes>
-                    <include>io/raftkv/raft/core/*.java</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../course/src/main/java</directory>
-                  <targetPath>io/raftkv/raft/exercise/project/src/main/java</targetPath>
-                  <includes>
-                    <include>io/raftkv/raft/scenario/session/Sessions.java</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../testkit/src/main/java</directory>
-                  <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
-                  <includes>
-                    <include>io/raftkv/raft/world/*.java</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../testkit/src/test/java</directory>
-                  <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
-                  <includes>
-                    <include>io/raftkv/raft/core/*.java</include>
-                  </includes>
-                  <!-- These need other libraries, examine the project's own text, or test what no exercise asks for. -->
-                  <excludes>
-                    <exclude>**/ConfigurationTest.java</exclude>
-                    <exclude>**/CoreSchedulePropertyTest.java</exclude>
-                    <exclude>**/Event.java</exclude>
-                    <exclude>**/InvariantsTest.java</exclude>
-                    <exclude>**/KnownBugsTest.java</exclude>
-                    <exclude>**/PaperTablesTest.java</exclude>
-                    <exclude>**/RaftConfigTest.java</exclude>
-                    <exclude>**/ReadableStateTest.java</exclude>
-                    <exclude>**/RulesTest.java</exclude>
-                    <exclude>**/ScheduledCluster.java</exclude>
-                    <exclude>**/SilentDiskTest.java</exclude>
-                    <exclude>**/UnreachableLeaderTest.java</exclude>
-                  </excludes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The judge has its own compiled copy of the tests, so a check compiles only the core. -->
-            <id>rule-tests</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>testCompile</goal>
-            </goals>
-            <configuration>
-              <skip>false</skip>
-              <proc>none</proc>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.outputDirectory}/io/raftkv/raft/exercise/project/src/test/java</compileSourceRoot>
-              </compileSourceRoots>
-              <testIncludes>
-                <testInclude>io/raftkv/raft/core/*.java</testInclude>
-              </testIncludes>
-              <compilerArgs combine.children="append">
-                <arg>-implicit:none</arg>
-                <!-- The class path names target/test-classes, which does not exist yet. -->
-                <arg>-Xlint:-path</arg>
-              </compilerArgs>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
-              <outputDirectory>${project.build.outputDirectory}/io/raftkv/raft/exercise/rule-tests</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <raftkv.home>${project.basedir}/../..</raftkv.home>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>default-test</id>

@@ -455,6 +455,9 @@ public final class ExerciseCommand {
         Exercise exercise = RaftProject.NAME.equalsIgnoreCase(name) ? null : Course.named(name);
         onlyForRaft("--stages", exercise == null ? null : stages);
         List<Stage> graded = RaftExercise.stages(stages);
+        if (exercise != null) {
+            Template.tests(); // a file that the installation lacks must not count against the students
+        }
         int result = PASSED;
         for (Path student : students) {
             String line;

@@ -61,7 +61,7 @@ public final class Core {
         }
     }
 
-    private static final Core PROJECT = new Core(Template.sourcesIn(Template.MAIN));
+    private static @Nullable Core project;
 
     private final SortedMap<String, String> files;
     private final Map<String, List<Method>> parsed = new ConcurrentHashMap<>();
@@ -71,9 +71,16 @@ public final class Core {
         this.files = Collections.unmodifiableSortedMap(new TreeMap<>(files));
     }
 
-    /** The project's core. */
-    public static Core ofProject() {
-        return PROJECT;
+    /**
+     * The project's core.
+     *
+     * @throws Unusable if the installation lacks a file
+     */
+    public static synchronized Core ofProject() {
+        if (project == null) {
+            project = new Core(Template.sourcesIn(Template.MAIN));
+        }
+        return project;
     }
 
     /**
@@ -107,7 +114,7 @@ public final class Core {
     /** This core, with the project's sessions if it comes from a release that had none. */
     Core withSessions() {
         String type = "Sessions";
-        return files.containsKey(type) ? this : with(type, PROJECT.files.getOrDefault(type, ""));
+        return files.containsKey(type) ? this : with(type, ofProject().files.getOrDefault(type, ""));
     }
 
     /** This core, with another body for one of its methods. */
@@ -152,7 +159,7 @@ public final class Core {
 
     /** The method of a task. Of several with its name, the one with as many parameters as the project's. */
     Method methodOf(Task task) {
-        return PROJECT.methods(task.type()).stream()
+        return ofProject().methods(task.type()).stream()
                 .filter(method -> method.name().equals(task.method()))
                 .findFirst()
                 .flatMap(this::versionOf)

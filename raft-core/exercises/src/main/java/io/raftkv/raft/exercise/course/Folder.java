@@ -88,7 +88,7 @@ public record Folder(Path path, Exercise exercise) {
      * @throws Unusable if the directory exists and is not empty
      */
     public void create(Core core, Path home) throws IOException {
-        var files = new TreeMap<>(Template.FILES);
+        var files = new TreeMap<>(Template.files());
         core.files().forEach((type, source) -> files.put(Template.pathOf(type), source));
         files.computeIfPresent("pom.xml", (name, pom) -> pom.replace("EXERCISE", "raft-" + exercise.name()));
         files.put("README.md", exercise.sheet() + HOW_TO_WORK);

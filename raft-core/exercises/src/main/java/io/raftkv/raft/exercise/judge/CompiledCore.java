@@ -27,11 +27,12 @@ public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
 
     private static final String CORE = "io.raftkv.raft.core.";
     private static final String INSIDE = "io.raftkv.raft.exercise.inside.";
-    private static final String RULE_TESTS = "io.raftkv.raft.exercise.rule-tests.";
 
-    /** The compiler's options. They give no class path, so that the project's classes cannot stand in for deleted ones. */
-    private static final List<String> OPTIONS =
-            List.of("-source", "21", "-target", "21", "-g", "-proc:none", "-nowarn", "-Xlint:none", "-cp", "(none)");
+    /** The compiler's options. */
+    static List<String> options(String classPath) {
+        return List.of(
+                "-source", "21", "-target", "21", "-g", "-proc:none", "-nowarn", "-Xlint:none", "-cp", classPath);
+    }
 
     /** Compiles a core. */
     public static CompiledCore of(Core core) throws IOException {
@@ -39,7 +40,9 @@ public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
             return new CompiledCore(Map.of(), List.of("Raft.java:1: this file is missing"));
         }
         var diagnostics = new DiagnosticCollector<JavaFileObject>();
-        var classes = new TreeMap<>(ChangedClasses.compile(Core.compiler(), core.files(), OPTIONS, diagnostics));
+        // Without a class path, the project's classes cannot stand in for deleted ones.
+        var classes =
+                new TreeMap<>(ChangedClasses.compile(Core.compiler(), core.files(), options("(none)"), diagnostics));
         var errors = new ArrayList<String>();
         for (var diagnostic : diagnostics.getDiagnostics()) {
             if (diagnostic.getKind() == Diagnostic.Kind.ERROR) {
@@ -59,12 +62,15 @@ public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
 
     /** A new examiner of this core, which shares no state with any other. */
     Examiner examiner() {
-        return new ChangedProgram(this::classFile, this::isOwn).create(INSIDE + "CoreExaminer", Examiner.class);
+        Map<String, byte[]> tests = RuleTests.classes();
+        return new ChangedProgram(name -> classFile(name, tests), this::isOwn)
+                .create(INSIDE + "CoreExaminer", Examiner.class);
     }
 
     /** A new playground with this core. */
     public Playground playground() {
-        return new ChangedProgram(this::classFile, this::isOwn).create(INSIDE + "CorePlayground", Playground.class);
+        return new ChangedProgram(name -> classFile(name, Map.of()), this::isOwn)
+                .create(INSIDE + "CorePlayground", Playground.class);
     }
 
     private boolean isOwn(String name) {
@@ -77,18 +83,19 @@ public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
         return name.startsWith("io.raftkv.raft.") || classes.containsKey(name);
     }
 
-    private byte[] classFile(String name) throws ClassNotFoundException {
+    private byte[] classFile(String name, Map<String, byte[]> tests) throws ClassNotFoundException {
         if (name.startsWith(INSIDE)) {
             return ChangedProgram.original(name);
         }
         if (classes.containsKey(name)) {
             return Probes.aroundSteps(Probes.onEachLine(classes.get(name)));
         }
-        boolean isTest = name.startsWith(CORE)
-                && getClass().getResource("/" + (RULE_TESTS + name).replace('.', '/') + ".class") != null;
-        if (name.startsWith(CORE) && !isTest && !classes.isEmpty()) {
+        if (tests.containsKey(name)) {
+            return Probes.aroundSteps(tests.get(name));
+        }
+        if (name.startsWith(CORE) && !classes.isEmpty()) {
             throw new ClassNotFoundException(name);
         }
-        return Probes.aroundSteps(ChangedProgram.original(isTest ? RULE_TESTS + name : name));
+        return Probes.aroundSteps(ChangedProgram.original(name));
     }
 }
