@@ -308,7 +308,7 @@ class ControlPlaneTest {
 
     @Test
     void machineThatHasLostEntriesOfTheFirstKeyspaceIsUpAsLongAsItAnswers() {
-        var machines = new Machines(1, 3);
+        var machines = new Machines(2, 3); // with some seeds, the entry survives the crash although it was not forced
         machines.add("a", 3);
         machines.runFor(10);
         long leader = machines.cluster.leaders().getFirst();

@@ -96,10 +96,12 @@ class ErrorVerdictsTest {
 
     /** The space is freed after the cluster has agreed on the compaction. */
     @Test
-    void compactionThatLacksSpaceMayHaveHappened() {
-        var noSpace = Responses.statusOf(new KvException(KvError.NO_SPACE));
+    void compactionThatLacksSpaceSaysWhetherItHasHappened() {
+        var request = CompactionRequest.getDefaultInstance();
+        var refused = Responses.statusOf(new KvException(KvError.NO_SPACE));
+        var notFreed = Responses.statusOf(new KvException(KvError.COMPACTED_BUT_NO_SPACE));
 
-        assertThat(verdict(KVGrpc.getCompactMethod(), CompactionRequest.getDefaultInstance(), noSpace))
-                .isEqualTo(Verdict.UNKNOWN);
+        assertThat(verdict(KVGrpc.getCompactMethod(), request, refused)).isEqualTo(Verdict.REFUSED);
+        assertThat(verdict(KVGrpc.getCompactMethod(), request, notFreed)).isEqualTo(Verdict.UNKNOWN);
     }
 }
