@@ -14,7 +14,7 @@ import io.raftkv.raft.exercise.course.Template;
 import io.raftkv.raft.exercise.course.Unusable;
 import io.raftkv.raft.exercise.judge.CompiledCore;
 import io.raftkv.raft.exercise.judge.Explanation;
-import io.raftkv.raft.exercise.judge.Inquiry;
+import io.raftkv.raft.exercise.judge.FailureAnalysis;
 import io.raftkv.raft.exercise.judge.Judge;
 import io.raftkv.raft.exercise.judge.Verdict;
 import io.raftkv.raft.exercise.stage.Stage;
@@ -228,7 +228,7 @@ public final class ExerciseCommand {
         folder.removeResult(FAILURE_PAGE);
         folder.removeResult(HARM_PAGE);
         if (verdict instanceof Verdict.Failed failed) {
-            explain(failed.inquiry(), folder, staysClosed);
+            explain(failed.analysis(), folder, staysClosed);
         }
         if (!(verdict instanceof Verdict.Passed)) {
             return NOT_PASSED;
@@ -273,8 +273,8 @@ public final class ExerciseCommand {
                 .debug(scenario, server, port);
     }
 
-    private void explain(Inquiry inquiry, Folder folder, boolean staysClosed) throws IOException {
-        Explanation explanation = inquiry.explain();
+    private void explain(FailureAnalysis analysis, Folder folder, boolean staysClosed) throws IOException {
+        Explanation explanation = analysis.explain();
         VerdictText.of(explanation, folder).forEach(out::println);
         if (explanation.page().isPresent()) {
             String link = folder.writeResult(FAILURE_PAGE, explanation.page().get())
@@ -285,7 +285,7 @@ public final class ExerciseCommand {
                 ExplorerPage.open(link);
             }
         }
-        Optional<Inquiry.Harm> harm = inquiry.harm();
+        Optional<FailureAnalysis.Harm> harm = analysis.harm();
         if (harm.isPresent()) {
             VerdictText.of(harm.get(), folder).forEach(out::println);
             out.println("Watch it in a whole cluster with your code: "

@@ -4,7 +4,7 @@ import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Folder;
 import io.raftkv.raft.exercise.judge.Explanation;
 import io.raftkv.raft.exercise.judge.Explanation.WrongStep;
-import io.raftkv.raft.exercise.judge.Inquiry;
+import io.raftkv.raft.exercise.judge.FailureAnalysis;
 import io.raftkv.raft.exercise.judge.Verdict;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class VerdictText {
                     case Verdict.NotRunnable(var errors) -> errors.getFirst();
                     case Verdict.Unwritten unwritten -> textOf(unwritten);
                     case Verdict.Failed failed -> {
-                        String rule = failed.inquiry().explain().rule();
+                        String rule = failed.analysis().explain().rule();
                         yield failed.kind().text() + ": " + failed.promise() + (rule.isEmpty() ? "" : "; rule: " + rule)
                                 + "; found: " + failed.what();
                     }
@@ -79,7 +79,7 @@ final class VerdictText {
     }
 
     /** What the bug does to a cluster. */
-    static List<String> of(Inquiry.Harm harm, Folder folder) {
+    static List<String> of(FailureAnalysis.Harm harm, Folder folder) {
         var text = new VerdictText(folder);
         text.lines.add("");
         text.add("Harm", harm.what());

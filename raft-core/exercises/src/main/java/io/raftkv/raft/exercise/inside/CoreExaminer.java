@@ -55,9 +55,9 @@ public final class CoreExaminer implements Examiner {
     }
 
     @Override
-    public Film film(Trial trial, List<Step> lead) {
+    public Trace trace(Trial trial, List<Step> lead) {
         var take = new TrialTrace(lead);
-        if (TraceRecorder.film(take, () -> run(trial, event -> narrate(event, take)))
+        if (TraceRecorder.trace(take, () -> run(trial, event -> narrate(event, take)))
                 .isEmpty()) {
             take.passed();
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the calls that {@code judge.Probes} has put into the classes. It stops a core that never comes to an end, and
- * passes everything on to a {@link TrialTrace} while one is being filmed. Each examiner has its own copy of this class, so the
+ * passes everything on to a {@link TrialTrace} while one is being traced. Each examiner has its own copy of this class, so the
  * static state is that of one examiner.
  */
 public final class TraceRecorder {
@@ -59,7 +59,7 @@ public final class TraceRecorder {
         StaticFields.look();
     }
 
-    static <T> T film(TrialTrace newTake, Supplier<T> trial) {
+    static <T> T trace(TrialTrace newTake, Supplier<T> trial) {
         take = newTake;
         try {
             return trial.get();

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The film of one trial, while the {@link TraceRecorder} records it and afterwards. */
-final class TrialTrace implements Examiner.Film {
+/** The trace of one trial, while the {@link TraceRecorder} records it and afterwards. */
+final class TrialTrace implements Examiner.Trace {
 
     /**
      * A part of the recording.
@@ -41,7 +41,7 @@ final class TrialTrace implements Examiner.Film {
 
     private static final int MAX_PRINTED_BYTES = 1 << 20;
 
-    /** A film keeps every step with its entries, so it ends at these limits. Nobody would read more. */
+    /** A trace keeps every step with its entries, so it ends at these limits. Nobody would read more. */
     private static final int MAX_STEPS = 4_000;
 
     private static final long MAX_PAYLOAD_BYTES = 4 << 20;
@@ -67,7 +67,7 @@ final class TrialTrace implements Examiner.Film {
     private boolean isCut;
     private boolean hasPassed;
 
-    /** {@code lead} is described at {@link Examiner#film}. */
+    /** {@code lead} is described at {@link Examiner#trace}. */
     TrialTrace(List<Step> lead) {
         this.lead = lead;
     }
@@ -222,7 +222,7 @@ final class TrialTrace implements Examiner.Film {
         lines = new LinkedHashSet<>();
     }
 
-    // The film.
+    // The trace.
 
     @Override
     public List<Step> steps() {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * The first step in which a student's core and a correct one do different things in the same trial. A guarantee often
  * breaks much later than that, and on another server.
  *
- * @param position of the step in both films
+ * @param position of the step in both traces
  * @param server the server that took it
  * @param extra what only the student's core did, in words after the server's name
  * @param missing what only the correct core did
@@ -29,7 +29,7 @@ record Divergence(int position, long server, List<String> extra, List<String> mi
     private static final Pattern FREE_CHOICE = Pattern.compile("has nextIndex .*|sends itself \\w*VoteResponse .*");
 
     /**
-     * Compares two films. The paper leaves some freedom in when to reset the election timer, so a different timer counts
+     * Compares two traces. The paper leaves some freedom in when to reset the election timer, so a different timer counts
      * only if it is what makes the servers act differently. Another hint, or a longer wait for the disk, counts only if
      * nothing else differs.
      */

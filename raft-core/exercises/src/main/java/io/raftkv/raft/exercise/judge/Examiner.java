@@ -73,7 +73,7 @@ public interface Examiner {
     record Excerpt(String type, String method, int from, int to, List<Integer> lines) {}
 
     /** What happened in a trial. */
-    interface Film {
+    interface Trace {
 
         /** The steps of all servers, in order. */
         List<Step> steps();
@@ -91,7 +91,7 @@ public interface Examiner {
         String printed();
 
         /**
-         * The film as a recording for the explorer.
+         * The trace as a recording for the explorer.
          *
          * @param wrongStep position in {@link #steps} of the step at which the page opens, or -1 for the failure
          * @param why what is wrong in that step
@@ -127,5 +127,5 @@ public interface Examiner {
      * @param lead the steps of another core in the same trial, or none. This core then draws the same election timeouts
      *     and sends in the same order, so the two runs part only where the cores really differ
      */
-    Film film(Trial trial, List<Step> lead);
+    Trace trace(Trial trial, List<Step> lead);
 }

@@ -1,9 +1,9 @@
 package io.raftkv.raft.exercise.judge;
 
 import io.raftkv.raft.exercise.course.Core;
-import io.raftkv.raft.exercise.judge.Examiner.Film;
 import io.raftkv.raft.exercise.judge.Examiner.Line;
 import io.raftkv.raft.exercise.judge.Examiner.Step;
+import io.raftkv.raft.exercise.judge.Examiner.Trace;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -29,15 +29,15 @@ final class FaultLocalization {
     private final Core core;
     private final Excerpts excerpts;
     private final Trial trial;
-    private final Film film;
+    private final Trace trace;
     private final Examiner project = CompiledCore.OF_PROJECT.examiner();
 
-    /** {@code film} shows how {@code core} fails the trial. */
-    FaultLocalization(Core core, Excerpts excerpts, Trial trial, Film film) {
+    /** {@code trace} shows how {@code core} fails the trial. */
+    FaultLocalization(Core core, Excerpts excerpts, Trial trial, Trace trace) {
         this.core = core;
         this.excerpts = excerpts;
         this.trial = trial;
-        this.film = film;
+        this.trace = trace;
     }
 
     /**
@@ -46,7 +46,7 @@ final class FaultLocalization {
      * of the first difference from the project's core is taken.
      */
     Finding find() throws IOException {
-        Optional<Divergence> fromProject = fromProject(film.steps());
+        Optional<Divergence> fromProject = fromProject(trace.steps());
         Optional<Finding> doubtful = Optional.empty();
         Optional<Finding> firstOfSeveral = Optional.empty();
         Optional<Finding> oneOfSeveralInAStep = Optional.empty();
@@ -57,9 +57,9 @@ final class FaultLocalization {
                 continue;
             }
             Examiner examiner = mended.examiner();
-            Film without = examiner.film(trial, film.steps());
+            Trace without = examiner.trace(trial, trace.steps());
             if (without.isCut() ? examiner.run(trial).isEmpty() : without.hasPassed()) {
-                var finding = new Finding(Optional.of(suspect), Divergence.between(film.steps(), without.steps()));
+                var finding = new Finding(Optional.of(suspect), Divergence.between(trace.steps(), without.steps()));
                 if (finding.divergence().filter(Divergence::mayBeHarmless).isEmpty()) {
                     return finding;
                 }
@@ -83,19 +83,19 @@ final class FaultLocalization {
     }
 
     private Optional<Divergence> fromProject(List<Step> steps) {
-        return Divergence.between(steps, project.film(trial, steps).steps());
+        return Divergence.between(steps, project.trace(trial, steps).steps());
     }
 
-    /** Whether a film agrees with the project's core up to and including a step. */
-    private boolean isRightUpTo(int position, Film other) {
+    /** Whether a trace agrees with the project's core up to and including a step. */
+    private boolean isRightUpTo(int position, Trace other) {
         return fromProject(other.steps())
                 .filter(found -> found.position() <= position && !found.mayBeHarmless())
                 .isEmpty();
     }
 
-    /** Whether a film first differs from the student's in this step. */
-    private boolean changesStep(int position, Film other) {
-        return Divergence.between(film.steps(), other.steps())
+    /** Whether a trace first differs from the student's in this step. */
+    private boolean changesStep(int position, Trace other) {
+        return Divergence.between(trace.steps(), other.steps())
                 .filter(found -> found.position() == position && !found.mayBeHarmless())
                 .isPresent();
     }
@@ -105,7 +105,7 @@ final class FaultLocalization {
      * last before the divergence.
      */
     private List<Core.Method> suspects(Optional<Divergence> divergence) {
-        List<Step> steps = film.steps();
+        List<Step> steps = trace.steps();
         List<String> rules = divergence.map(Divergence::rules).orElse(List.of());
         var ran = new LinkedHashSet<Core.Method>();
         var seen = new HashSet<Line>();
@@ -114,8 +114,8 @@ final class FaultLocalization {
                 ran.addAll(excerpts.methodsToShow(steps.get(at), rules));
             }
         }
-        ran.addAll(excerpts.methodsOf(film.lines()).keySet());
-        if (film.isCut()) {
+        ran.addAll(excerpts.methodsOf(trace.lines()).keySet());
+        if (trace.isCut()) {
             core.files().keySet().forEach(type -> ran.addAll(core.methods(type)));
         }
         return ran.stream()

@@ -69,7 +69,7 @@ public final class Judge {
                 return new Verdict.Unwritten(method.type(), method.name(), method.from());
             }
         }
-        return new Inquiry(exercise, core, compiled, failure.get()).verdict();
+        return new FailureAnalysis(exercise, core, compiled, failure.get()).verdict();
     }
 
     Optional<Failure> firstFailure() {

@@ -43,7 +43,7 @@ public sealed interface Verdict {
      * @param where the test, scenario or run
      * @param promise what should have been true
      * @param what what happened instead
-     * @param inquiry finds out why, which takes some seconds more
+     * @param analysis finds out why, which takes some seconds more
      */
-    record Failed(Kind kind, String where, String promise, String what, Inquiry inquiry) implements Verdict {}
+    record Failed(Kind kind, String where, String promise, String what, FailureAnalysis analysis) implements Verdict {}
 }

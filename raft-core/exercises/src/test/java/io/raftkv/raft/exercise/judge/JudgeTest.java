@@ -69,7 +69,7 @@ class JudgeTest {
     void wrongSolutionIsShownWithItsRuleAndItsMethod(WrongSolution wrong) throws IOException {
         Exercise exercise = Course.named(wrong.exercise());
         var failed = failed(check(exercise, writtenByAStudent(exercise, wrong.core())));
-        var explanation = failed.inquiry().explain();
+        var explanation = failed.analysis().explain();
 
         assertThat(explanation.cause().map(Core.Method::fullName)).contains(wrong.method());
         assertThat(explanation.rule()).contains(wrong.rule());
@@ -114,9 +114,9 @@ class JudgeTest {
     void candidateThatKeepsEarlierVotesIsShownToLoseAWrite() throws IOException {
         var failed = failed(checkEdited("keeps the votes of its previous election"));
         assertThat(failed.kind()).isEqualTo(Verdict.Kind.UNSAFE);
-        assertThat(failed.inquiry().explain().cause().map(Core.Method::fullName))
+        assertThat(failed.analysis().explain().cause().map(Core.Method::fullName))
                 .contains("Candidate.onTick");
-        assertThat(failed.inquiry().harm().orElseThrow().what()).contains("here it disappears");
+        assertThat(failed.analysis().harm().orElseThrow().what()).contains("here it disappears");
     }
 
     @Test
@@ -151,7 +151,7 @@ class JudgeTest {
             var failed = failed(check(Course.named(wrong.exercise()), wrong.core()));
 
             assertThat(failed.kind()).isEqualTo(Verdict.Kind.UNSAFE);
-            assertThat(failed.inquiry().harm().orElseThrow().what())
+            assertThat(failed.analysis().harm().orElseThrow().what())
                     .startsWith("the client was told that x=1 is stored; here it disappears");
         }
     }
@@ -161,16 +161,16 @@ class JudgeTest {
         var failed = failed(checkCounting("if (true) return this;"));
 
         assertThat(failed.kind()).isEqualTo(Verdict.Kind.NO_PROGRESS);
-        assertThat(failed.inquiry().harm().orElseThrow().what()).contains("no leader is elected");
+        assertThat(failed.analysis().harm().orElseThrow().what()).contains("no leader is elected");
     }
 
     @Test
-    void filmOfALongTrialIsCut() {
+    void traceOfALongTrialIsCut() {
         var trial = new Trial.Test("DiskFaultsTest", "serverWithAHungDiskKeepsNobodyFromElectingALeader", "", 0);
-        var film = CompiledCore.OF_PROJECT.examiner().film(trial, List.of());
+        var trace = CompiledCore.OF_PROJECT.examiner().trace(trial, List.of());
 
-        assertThat(film.isCut()).isTrue();
-        assertThat(film.steps()).hasSizeLessThan(5_000);
+        assertThat(trace.isCut()).isTrue();
+        assertThat(trace.steps()).hasSizeLessThan(5_000);
     }
 
     @Test
@@ -207,7 +207,7 @@ class JudgeTest {
         assertThat(failed.where()).startsWith("a run of");
         assertThat(failed.promise()).containsAnyOf("Figure 3", "Linearizable reads");
         assertThat(failed.kind()).isEqualTo(Verdict.Kind.UNSAFE);
-        var explanation = failed.inquiry().explain();
+        var explanation = failed.analysis().explain();
         assertThat(explanation.wrongStep()).isEmpty();
         assertThat(explanation.cause()).isEmpty();
         assertThat(explanation.page()).isPresent();
@@ -285,8 +285,8 @@ class JudgeTest {
         var failed = failed(check(ELECTIONS, Core.ofProject().with(List.of(ofCore("core.Raft", old, changed)))));
 
         assertThat(failed.what()).contains(reason, "Raft.java:");
-        assertThatNoException().isThrownBy(failed.inquiry()::explain);
-        assertThatNoException().isThrownBy(failed.inquiry()::harm);
+        assertThatNoException().isThrownBy(failed.analysis()::explain);
+        assertThatNoException().isThrownBy(failed.analysis()::harm);
     }
 
     @Test
@@ -295,7 +295,7 @@ class JudgeTest {
                 failed(checkCounting("System.out.println(\"from \" + response.from()); int[] none = {}; none[0]++;"));
 
         assertThat(failed.what()).containsPattern("throws ArrayIndexOutOfBoundsException .* at Candidate.java:\\d+");
-        assertThat(failed.inquiry().explain().printed().lines()).containsExactly("from 1");
+        assertThat(failed.analysis().explain().printed().lines()).containsExactly("from 1");
     }
 
     @Test
@@ -357,7 +357,7 @@ class JudgeTest {
     }
 
     private static Explanation explained(Verdict verdict) throws IOException {
-        return failed(verdict).inquiry().explain();
+        return failed(verdict).analysis().explain();
     }
 
     private static Verdict.Failed failed(Verdict verdict) {

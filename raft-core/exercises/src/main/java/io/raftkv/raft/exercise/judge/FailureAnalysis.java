@@ -6,8 +6,8 @@ import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Exercise;
 import io.raftkv.raft.exercise.judge.Examiner.Excerpt;
 import io.raftkv.raft.exercise.judge.Examiner.Failure;
-import io.raftkv.raft.exercise.judge.Examiner.Film;
 import io.raftkv.raft.exercise.judge.Examiner.Step;
+import io.raftkv.raft.exercise.judge.Examiner.Trace;
 import io.raftkv.raft.exercise.judge.Explanation.WrongStep;
 import io.raftkv.raft.exercise.judge.FaultLocalization.Finding;
 import io.raftkv.raft.exercise.judge.Verdict.Kind;
@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Looks into a failure: how bad it is, why it happens, and what it does to a cluster. */
-public final class Inquiry {
+public final class FailureAnalysis {
 
     /**
      * What the bug does to a whole cluster.
@@ -51,7 +51,7 @@ public final class Inquiry {
     private final Excerpts excerpts;
     private final HarmSearch harms;
 
-    Inquiry(Exercise exercise, Core core, CompiledCore compiled, Failure failure) {
+    FailureAnalysis(Exercise exercise, Core core, CompiledCore compiled, Failure failure) {
         this.exercise = exercise;
         this.core = core;
         this.failure = failure;
@@ -92,29 +92,29 @@ public final class Inquiry {
         try {
             return explain(failure.trial().get());
         } catch (OutOfMemoryError tooLarge) {
-            return Explanation.NONE; // films are limited, but the student's code can keep any amount
+            return Explanation.NONE; // traces are limited, but the student's code can keep any amount
         }
     }
 
     private Explanation explain(Trial trial) throws IOException {
-        Film film = examiner.film(trial, List.of());
-        List<Step> steps = film.steps();
+        Trace trace = examiner.trace(trial, List.of());
+        List<Step> steps = trace.steps();
         Finding finding = exercise.isBugHunt()
                 ? new Finding(Optional.empty(), Optional.empty())
-                : new FaultLocalization(core, excerpts, trial, film).find();
+                : new FaultLocalization(core, excerpts, trial, trace).find();
         String rule = BrokenRules.brokenBy(
                         finding.method().map(Core.Method::fullName).orElse(""), finding.divergence())
                 .orElse("");
-        Optional<WrongStep> wrong = wrongStep(finding, film);
-        if (steps.isEmpty() || (wrong.isEmpty() && film.isCut())) {
-            return new Explanation(List.of(), wrong, finding.method(), rule, film.printed(), Optional.empty());
+        Optional<WrongStep> wrong = wrongStep(finding, trace);
+        if (steps.isEmpty() || (wrong.isEmpty() && trace.isCut())) {
+            return new Explanation(List.of(), wrong, finding.method(), rule, trace.printed(), Optional.empty());
         }
         int at = wrong.map(WrongStep::position).orElse(-1);
         String why = wrong.map(step -> "Your code " + (kind() == Kind.UNSAFE ? "is " : "") + kind().text() + ". "
                         + String.join(" ", step.difference()) + " The rule: " + (rule.isEmpty() ? promise() : rule)
                         + ".")
                 .orElse("");
-        String recording = film.recording(
+        String recording = trace.recording(
                 "Your code in " + trial.title(),
                 failure.guarantee().isEmpty() ? "Promised: " + promise() + ". But " + failure.what() : textOf(failure),
                 at,
@@ -125,13 +125,13 @@ public final class Inquiry {
                 wrong,
                 finding.method(),
                 rule,
-                film.printed(),
+                trace.printed(),
                 Optional.of(pageOf(recording)));
     }
 
-    private Optional<WrongStep> wrongStep(Finding finding, Film film) {
-        List<Step> steps = film.steps();
-        if (finding.divergence().isEmpty() && film.isCut()) {
+    private Optional<WrongStep> wrongStep(Finding finding, Trace trace) {
+        List<Step> steps = trace.steps();
+        if (finding.divergence().isEmpty() && trace.isCut()) {
             return Optional.empty();
         }
         // A method that only leaves a wrong value behind has run before the difference shows.
@@ -181,16 +181,16 @@ public final class Inquiry {
 
     private Optional<Harm> show(Failure harm) {
         Trial trial = harm.trial().orElseThrow();
-        Film film = examiner.film(trial, List.of());
-        if (film.isCut()) {
+        Trace trace = examiner.trace(trial, List.of());
+        if (trace.isCut()) {
             return Optional.empty();
         }
-        String recording = film.recording(
+        String recording = trace.recording(
                 "What your code does to " + trial.title(),
                 textOf(harm),
                 -1,
                 "",
-                position -> excerpts.beside(film.steps().get(position)));
+                position -> excerpts.beside(trace.steps().get(position)));
         String what = switch (trial) {
             case Trial.ClientRun ignored -> harm.what();
             case Trial.Scenario ignored -> "in " + trial.title() + ", " + textOf(harm);
