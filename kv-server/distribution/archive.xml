@@ -234,8 +234,6 @@
         <include>benchmarks/plots/**</include>
         <include>benchmarks/results/**</include>
         <include>jepsen-lite/README.md</include>
-        <include>jepsen-lite/lessons</include>
-        <include>jepsen-lite/lessons/README.md</include>
         <include>jepsen-lite/docs/**</include>
         <include>jepsen-lite/examples/README.md</include>
         <include>jepsen-lite/examples/ci/github-go.yml</include>
@@ -334,7 +332,6 @@
         <include>kv-server/src/main/java/io/raftkv/server/package-info.java</include>
         <include>raft-core/README.md</include>
         <include>raft-core/course</include>
-        <include>raft-core/course/README.md</include>
         <include>raft-core/course/src</include>
         <include>raft-core/course/src/main</include>
         <include>raft-core/course/src/main/java</include>
@@ -382,7 +379,6 @@
         <include>raft-core/src/test/java/io/raftkv/raft</include>
         <include>raft-core/src/test/java/io/raftkv/raft/example/**</include>
         <include>raft-core/testkit</include>
-        <include>raft-core/testkit/README.md</include>
         <include>raft-core/testkit/src</include>
         <include>raft-core/testkit/src/main</include>
         <include>raft-core/testkit/src/main/java/**</include>

@@ -161,7 +161,4 @@ nav:
       - raft-core/docs/glossary.md
       - raft-core/docs/changelog.md
       - raft-core/docs/contributing.md
-      - raft-core/testkit/README.md
-      - raft-core/course/README.md
-      - The sources of the lessons: jepsen-lite/lessons/README.md
       - Licences of this site: licences.html

@@ -181,6 +181,43 @@ class LaunchScriptTest {
     }
 
     @Test
+    void editOfTheCoreBuildsOnlyTheLibraryAndTheServerGetsItsJar() throws Exception {
+        var copy = editCore("void step();");
+
+        assertThat(run(List.of()))
+                .filteredOn(call -> call.startsWith("mvn"))
+                .containsExactly("mvn -B -pl raft-core -am package -Dmaven.test.skip=true");
+        assertThat(copy).hasSameBinaryContentAs(jar("raft-core"));
+        assertThat(run(List.of())).filteredOn(call -> call.startsWith("mvn")).hasSize(1);
+    }
+
+    @Test
+    void editOfThePublicSignaturesOfTheCoreBuildsWhatUsesThem() throws Exception {
+        editCore("void step(int input);");
+
+        assertThat(run(List.of())).contains("mvn -B -pl kv-server -am package -Dmaven.test.skip=true");
+    }
+
+    /** Returns the server's copy of the earlier core. The JDK's tools print the files that stand for the jars. */
+    private Path editCore(String method) throws IOException {
+        writeSources();
+        program("jar", "#!/bin/sh\necho io/raftkv/raft/core/Raft.class\n");
+        program("javap", "#!/bin/sh\nwhile [ \"$1\" != -cp ]; do shift; done\ncat \"$2\"\n");
+        var core = Files.createDirectories(installation.resolve("raft-core/src/main/java/io/raftkv/raft/core"));
+        Files.createDirectories(jar("raft-core").getParent());
+        Files.writeString(jar("raft-core"), "public class Raft {\n" + method + "\n}\nanother body\n");
+        var copy = installation.resolve("kv-server/target/lib/raft-core-1.jar");
+        Files.writeString(copy, "public class Raft {\nvoid step();\n}\n");
+        try (var files = Files.walk(installation)) {
+            for (var file : files.toList()) {
+                Files.setLastModifiedTime(file, LONG_AGO);
+            }
+        }
+        Files.createFile(core.resolve("Raft.java"));
+        return copy;
+    }
+
+    @Test
     void buildRemovesTheCopiesOfLibrariesThatAreNotNeeded() throws Exception {
         writeSources();
         Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
