@@ -9,6 +9,7 @@ import io.raftkv.common.Internal;
  * @param port 1 to 65535
  * @param hasTls whether connections must use TLS, even if {@link KvClientConfig#tls} is empty
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Endpoint(String host, int port, boolean hasTls) {
     private static final String HTTP = "http://";
     private static final String HTTPS = "https://";

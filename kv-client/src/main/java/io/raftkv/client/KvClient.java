@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * block, throw these exceptions, and ignore interruption, except those that may wait without a limit. Cancelling such a future, or
  * its {@code orTimeout}, ends the request, and closes the watch or lease that it would have returned. A write may still take effect.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class KvClient implements AutoCloseable {
     /** Nested Txns have nested responses, which can exceed protobuf's default limit of 100 levels. */
     private static final MethodDescriptor<TxnRequest, TxnResponse> TXN = KVGrpc.getTxnMethod().toBuilder()
@@ -54,7 +55,11 @@ public final class KvClient implements AutoCloseable {
         this(config, ClientEnvironment.SYSTEM, false);
     }
 
-    /** @hidden */
+    /**
+     * A client in another environment, such as a simulation.
+     *
+     * @hidden
+     */
     @Internal
     public KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
         DependencyVersions.check();

@@ -22,6 +22,7 @@ import java.util.Set;
  * @param phase start or end
  * @param fault what happens
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Step(Duration at, Moment moment, String nemesis, Phase phase, Fault fault) {
 
     private static final String WAITS_FOR = "@";

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Runs tests with servers as processes, in real time. */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ProcessWorld {
 
     /**
@@ -31,7 +32,11 @@ public final class ProcessWorld {
 
     private ProcessWorld() {}
 
-    /** @hidden */
+    /**
+     * The provider on the class path.
+     *
+     * @hidden
+     */
     @Internal
     public static Provider provider() {
         return Services.load(Provider.class);

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
  * @param caption the part of the run that they cover
  * @param names gives the name of a server
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction<String> names) {
 
     /** A diagram without rows. */
@@ -132,13 +133,21 @@ public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction
         return rows.stream().map(row -> time(row) + "  " + text(row)).toList();
     }
 
-    /** @hidden */
+    /**
+     * The time of a row, for people.
+     *
+     * @hidden
+     */
     @Internal
     public static String time(MessageRow row) {
         return String.format(Locale.ROOT, "%.6f s", row.time() / 1e9);
     }
 
-    /** @hidden */
+    /**
+     * What happens in a row, for people.
+     *
+     * @hidden
+     */
     @Internal
     public String text(MessageRow row) {
         return row instanceof MessageRow.Arrow arrow

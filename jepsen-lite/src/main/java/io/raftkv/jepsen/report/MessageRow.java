@@ -3,6 +3,7 @@ package io.raftkv.jepsen.report;
 import io.raftkv.common.Internal;
 
 /** One event between servers, with its own row in the drawing. Times are nanoseconds since the start of the run. */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface MessageRow {
 
     /** How useful a row is for finding a fault. */
@@ -44,7 +45,11 @@ public sealed interface MessageRow {
      */
     record Arrow(long time, long from, long to, String text, String loss, Weight weight) implements MessageRow {
 
-        /** @hidden */
+        /**
+         * Whether the message never arrived.
+         *
+         * @hidden
+         */
         @Internal
         public boolean isLost() {
             return !loss.isEmpty();

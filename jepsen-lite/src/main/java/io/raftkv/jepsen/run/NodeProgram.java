@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
  * @param maxWritesPerKey after how many operations the next key comes into use; 0 for the workload's own number
  * @param rateShare the share of the test's rate that the clients use, 0 to 1, for rates that are not whole numbers
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record NodeProgram(
         List<String> command,
         boolean isInMemory,
@@ -241,7 +242,11 @@ public record NodeProgram(
         return object;
     }
 
-    /** @hidden */
+    /**
+     * Reads the program of a saved run.
+     *
+     * @hidden
+     */
     @Internal
     public static NodeProgram fromJson(JsonFields fields) {
         return new NodeProgram(

@@ -12,6 +12,7 @@ import java.util.TreeSet;
  * Selects which of the seed's random operations the clients perform. Leaving one out does not change the others: each
  * begins at the same time, with the same arguments and at the same server.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface Operations {
 
     /** All operations for which a client has time. */

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param program runs in place of this project's servers; null for these
  * @param checks the names of checks that the run must have whatever its seed, as {@code jepsen-lite list} shows them
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record TestSpec(
         String workload,
         String nemesis,

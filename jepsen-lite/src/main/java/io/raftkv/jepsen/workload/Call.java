@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  *
  * @param <A> the type of the responses
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Call<A> {
 
     private record Wish<A>(Predicate<A> condition, CompletableFuture<A> response) {
@@ -45,7 +46,11 @@ public final class Call<A> {
         this.call = call;
     }
 
-    /** @hidden */
+    /**
+     * Starts a call.
+     *
+     * @hidden
+     */
     @Internal
     public static <Q, A> Call<A> begin(
             Rpc rpc, MethodDescriptor<Q, A> method, Q request, CallOptions options, Duration pause) {

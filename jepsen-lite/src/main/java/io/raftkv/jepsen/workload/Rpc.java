@@ -24,6 +24,7 @@ import java.util.function.Function;
  * @param timeout how long {@link #ask} waits for a real server
  * @param isRaftKv whether the server is this project's, which promises more than etcd
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Rpc(
         Channel channel, Function<Duration, CompletableFuture<Void>> timer, Duration timeout, boolean isRaftKv) {
 
@@ -54,7 +55,11 @@ public record Rpc(
                 : call.first().whenComplete((response, failure) -> call.cancel());
     }
 
-    /** @hidden */
+    /**
+     * The options of a call that ends at the timeout.
+     *
+     * @hidden
+     */
     @Internal
     public CallOptions untilTimeout() {
         return CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);

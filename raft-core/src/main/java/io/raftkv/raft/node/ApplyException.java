@@ -8,13 +8,18 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /** A state has thrown at a committed log entry, and its server has stopped. The cause is what it threw. */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ApplyException extends IllegalStateException {
     private static final long serialVersionUID = 1;
     private static final Pattern ID = Pattern.compile("([1-9]\\d{0,17})-[0-9a-f]{8}");
 
     private final String entryId;
 
-    /** @hidden */
+    /**
+     * For the entry whose command has thrown.
+     *
+     * @hidden
+     */
     @Internal
     public ApplyException(LogEntry entry, Throwable cause) {
         super(

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the state machine's result for a command
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class RaftNode<R> implements AutoCloseable {
 
     private final Environment environment;

@@ -41,6 +41,7 @@ import java.util.TreeMap;
  * }
  * }</pre>
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class RecoverCluster {
     private static final Instant EPOCH = Instant.parse("2025-01-01T00:00:00Z");
 

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <R> the result of a command
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
         permits InMemoryStateMachine, OnDiskStateMachine {
     static final String DIRECTORY = "state";
@@ -48,7 +49,11 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
 
     final Disk disk;
     final SnapshotInbox inbox;
-    /** @hidden */
+    /**
+     * Runs the commands on the state.
+     *
+     * @hidden
+     */
     @Internal
     public final StateRunner<R> runner;
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A directory of the operating system's file system. */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class NioDisk implements Disk {
     private static final String LOCK_FILE = "LOCK";
 
@@ -39,7 +40,11 @@ public final class NioDisk implements Disk {
 
     private final FileAttribute<?>[] ofNewFiles;
 
-    /** @hidden */
+    /**
+     * A directory that is not locked, whose new files get these attributes.
+     *
+     * @hidden
+     */
     @Internal
     public NioDisk(Path root, FileAttribute<?>... ofNewFiles) {
         this(root, root, ofNewFiles);

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * received the bytes. There the message is decoded and passed to the {@link Transport.Receiver}. See {@link PeerLink}
  * for sending, and {@link MessageDecoder} for received payloads.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class GrpcTransport implements SharedTransport {
 
     private static final long STOP_MILLIS = 300;
@@ -81,7 +82,11 @@ public final class GrpcTransport implements SharedTransport {
         this(config, registry, hosts, new PeerChannels(config.security()), hex(config.self()));
     }
 
-    /** @hidden */
+    /**
+     * Creates a transport on the channels that a server shares with its other calls to peers.
+     *
+     * @hidden
+     */
     @Internal
     public GrpcTransport(
             GrpcTransportConfig config, MeterRegistry registry, HostLookup hosts, PeerChannels channels, String name) {

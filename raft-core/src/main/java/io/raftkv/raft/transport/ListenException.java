@@ -5,12 +5,17 @@ import io.raftkv.raft.internal.transport.Addresses;
 import java.net.InetSocketAddress;
 
 /** The transport cannot listen on one of its addresses. The message gives the address and the reason. */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ListenException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final InetSocketAddress address;
 
-    /** @hidden */
+    /**
+     * For the address that could not be used.
+     *
+     * @hidden
+     */
     @Internal
     public ListenException(InetSocketAddress address, Throwable cause) {
         super("cannot listen for peers on " + Addresses.print(address) + ": " + Addresses.reason(cause), cause);

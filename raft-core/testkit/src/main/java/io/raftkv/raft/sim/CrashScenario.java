@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class CrashScenario {
 
     /**

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class DurabilityCheck {
 
     /** A state machine has lost something, although its disk has kept all that was fsynced. */

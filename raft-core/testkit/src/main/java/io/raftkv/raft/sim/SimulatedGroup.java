@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class SimulatedGroup {
 
     private final Supplier<String> name;

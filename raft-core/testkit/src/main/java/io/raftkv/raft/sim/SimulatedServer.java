@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class SimulatedServer<R> {
 
     private static final String KILLED = "is killed";

@@ -19,6 +19,7 @@ import java.util.Set;
  * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ElectionProgress implements AutoCloseable {
 
     private enum Stage {

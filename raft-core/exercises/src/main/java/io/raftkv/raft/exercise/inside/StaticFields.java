@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class StaticFields {
 
     private record Constant(String field, Object value, String content) {}
