@@ -46,6 +46,8 @@ raftkv_find_or_make_build() {
     if raftkv_is_running "$@"; then
       obstacle='running processes use it; to run the new code, stop them first'
     fi
+  elif raftkv_would_replace_running_code "$@"; then
+    obstacle='running processes use an older build of the modules that it needs; stop them first'
   fi
   if ! command -v mvn >/dev/null; then
     obstacle='mvn is not on the PATH; install Maven 3.8 or later'
@@ -97,6 +99,20 @@ raftkv_is_running() (
   processes=$(ps -A -ww -o args= 2>/dev/null || ps -A -o args= 2>/dev/null) || exit
   for module do
     case $processes in *" -cp $raftkv_root/$module/target/"* | *":$raftkv_root/$module/target/"*) exit 0 ;; esac
+  done
+  exit 1
+)
+
+# Whether one of these modules runs, and is older than its sources or those of the modules before it. The first module does not count.
+raftkv_would_replace_running_code() (
+  shift
+  used=''
+  for each do
+    used="$used $each"
+    for own in "$raftkv_root/$each/target/"*[0-9T].jar; do
+      # shellcheck disable=SC2086 # the names have no spaces
+      if [ -f "$own" ] && raftkv_is_outdated "$own" $used && raftkv_is_running "$each"; then exit 0; fi
+    done
   done
   exit 1
 )

@@ -73,7 +73,7 @@ class ProcessNemesisTest {
 
         inject("slow-link", Step.Phase.END, new Fault.HealNetwork());
         assertThat(wire(1, 2).isCut()).isTrue();
-        assertThat(wire(1, 2).conditions()).isEqualTo(LinkConditions.GOOD);
+        assertThat(wire(1, 2).conditions()).isEqualTo(Wire.Conditions.GOOD);
 
         inject("partition-half", Step.Phase.END, new Fault.HealNetwork());
         assertThat(wire(1, 2).isCut()).isFalse();
@@ -86,7 +86,8 @@ class ProcessNemesisTest {
 
         inject("partition-half", Step.Phase.END, new Fault.HealNetwork());
 
-        assertThat(wire(1, 2).conditions()).isEqualTo(SLOW);
+        assertThat(wire(1, 2).conditions())
+                .isEqualTo(new Wire.Conditions(SLOW.minDelay(), SLOW.maxDelay(), 0, Wire.Conditions.UNLIMITED));
     }
 
     @Test
@@ -113,7 +114,7 @@ class ProcessNemesisTest {
 
         inject("client-slow-link", Step.Phase.END, new Fault.HealClients());
         assertThat(wire(-1, 1).isCut()).isTrue();
-        assertThat(wire(1, -1).conditions()).isEqualTo(LinkConditions.GOOD);
+        assertThat(wire(1, -1).conditions()).isEqualTo(Wire.Conditions.GOOD);
 
         inject("client-partition", Step.Phase.END, new Fault.HealClients());
         assertThat(wire(-1, 1).isCut()).isFalse();
