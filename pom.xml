@@ -135,6 +135,8 @@
     <!-- For the steps of a module whose tests are all slow, which would start a JVM and print that it has found nothing. -->
     <raftkv.slow.test.phase>none</raftkv.slow.test.phase>
     <raftkv.slow.it.phase>none</raftkv.slow.it.phase>
+    <!-- Most jars only name their modules, and have no module-info, with which Javadoc's plugin would want to begin. -->
+    <raftkv.is-automatic-module>true</raftkv.is-automatic-module>
     <!-- A module's packages that are marked @Internal without having that name, to be left out of its Javadoc. -->
     <raftkv.internal-packages>none</raftkv.internal-packages>
     <!-- Runs programs during the build. -->
@@ -542,8 +544,11 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <excludePackageNames>*.internal:*.internal.*:*.proto:*.proto.*:${raftkv.internal-packages}</excludePackageNames>
-            <!-- Most jars only name their modules, and have no module-info, with which the plugin would want to begin. -->
-            <legacyMode>true</legacyMode>
+            <legacyMode>${raftkv.is-automatic-module}</legacyMode>
+            <!-- With it, Javadoc would show every exported package, also the internal ones. -->
+            <sourceFileExcludes>
+              <sourceFileExclude>module-info.java</sourceFileExclude>
+            </sourceFileExcludes>
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>

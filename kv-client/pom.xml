@@ -16,6 +16,7 @@
 
   <properties>
     <raftkv.module>io.raftkv.client</raftkv.module>
+    <raftkv.is-automatic-module>false</raftkv.is-automatic-module>
     <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
   </properties>
 

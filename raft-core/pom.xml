@@ -16,6 +16,7 @@
 
   <properties>
     <raftkv.module>io.raftkv.raft</raftkv.module>
+    <raftkv.is-automatic-module>false</raftkv.is-automatic-module>
     <raftkv.test.order>reversealphabetical</raftkv.test.order>
     <raftkv.test-jar.phase>package</raftkv.test-jar.phase>
   </properties>

@@ -17,6 +17,7 @@
 
   <properties>
     <raftkv.module>io.raftkv.common</raftkv.module>
+    <raftkv.is-automatic-module>false</raftkv.is-automatic-module>
     <raftkv.class-path.phase>none</raftkv.class-path.phase>
     <raftkv.test.jvms>1</raftkv.test.jvms>
     <!-- Every "-pl MODULE -am test -Dtest=NAME" passes through this module. -->
