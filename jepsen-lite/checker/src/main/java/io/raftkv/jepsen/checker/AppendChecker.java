@@ -6,6 +6,7 @@ import io.raftkv.jepsen.checker.txn.AnomalyNames;
 import io.raftkv.jepsen.checker.txn.Dependency;
 import io.raftkv.jepsen.checker.txn.DependencyGraph;
 import io.raftkv.jepsen.checker.txn.ObservedTransaction;
+import io.raftkv.jepsen.checker.txn.VersionOrderSearch;
 import io.raftkv.jepsen.checker.txn.Versions;
 import io.raftkv.jepsen.checker.txn.WrittenRegisters;
 import io.raftkv.jepsen.history.EventType;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +29,8 @@ import java.util.stream.Collectors;
  * no cycle, and neither must that order together with the real-time order, in which a transaction that ended comes
  * before one that began later.
  *
- * <p>It can also check a weaker {@link ConsistencyModel}, and transactions on registers.
+ * <p>It can also check a weaker {@link ConsistencyModel}, and transactions on registers. Where the reads leave the order of
+ * writes open, it searches for one that fits. If that search reaches its limit, the verdict is unknown.
  */
 public final class AppendChecker implements Checker {
 
@@ -57,7 +60,7 @@ public final class AppendChecker implements Checker {
 
     /**
      * Checks transactions with the steps {@code ["w", key, value]} and {@code ["r", key, value]}. Each value is written to a
-     * key only once. Registers tell less than lists, so some violations stay hidden.
+     * key only once. Registers tell less than lists, so more is left to the search.
      */
     public static AppendChecker ofRegisters(ConsistencyModel model) {
         return new AppendChecker(model, true);
@@ -92,6 +95,15 @@ public final class AppendChecker implements Checker {
         }
         Cycles.of(graph, model).forEach((name, cycle) -> anomalies.add(explained(name, cycle, transactions)));
         anomalies.removeIf(anomaly -> !model.forbids(anomaly.name()));
+        // Without anti-dependencies, any order of the writes fits that follows the graph.
+        if (anomalies.isEmpty() && model.forbids("cyclic-versions")) {
+            VersionOrderSearch.Result result = search(history, transactions, versions, graph);
+            if (result instanceof VersionOrderSearch.Undecided undecided) {
+                return new Verdict.Unknown(undecided.reason());
+            } else if (result instanceof VersionOrderSearch.Refuted refuted) {
+                anomalies.add(explained(refuted, transactions));
+            }
+        }
         return anomalies.isEmpty()
                 ? new Verdict.Valid(
                         versions.committed() + " of " + transactions.size() + " transactions took effect, and "
@@ -105,6 +117,26 @@ public final class AppendChecker implements Checker {
                                 .toList()));
     }
 
+    /**
+     * If there are too many orders, tries again with only those that keep real time. Many stores do so without promising it.
+     * That adds to the graph, and proves nothing if it fails.
+     */
+    private VersionOrderSearch.Result search(
+            History history, List<ObservedTransaction> transactions, Versions versions, DependencyGraph graph) {
+        boolean hasSnapshots = model == ConsistencyModel.SNAPSHOT_ISOLATION;
+        Supplier<VersionOrderSearch.Result> search =
+                () -> new VersionOrderSearch(history.operations(), graph, versions.unordered(), hasSnapshots).run();
+        VersionOrderSearch.Result result = search.get();
+        if (result instanceof VersionOrderSearch.Undecided && model != ConsistencyModel.STRICT_SERIALIZABLE) {
+            RealTimeOrder.addTo(graph, history, transactions);
+            if ((hasSnapshots ? graph.withoutAdjacentAntiDependencies() : graph).isAcyclic()
+                    && search.get() instanceof VersionOrderSearch.Found found) {
+                return found;
+            }
+        }
+        return result;
+    }
+
     /** The first few anomalies of each name; one bug can cause thousands. */
     private static String text(List<Anomaly> anomalies) {
         var counts = new HashMap<String, Integer>();
@@ -116,6 +148,22 @@ public final class AppendChecker implements Checker {
         }
         int others = anomalies.size() - shown.size();
         return String.join("\n", shown) + (others == 0 ? "" : "\nand " + others + " more of these kinds");
+    }
+
+    private Anomaly explained(VersionOrderSearch.Refuted refuted, List<ObservedTransaction> transactions) {
+        List<Anomaly> cycles = refuted.cycles().stream()
+                .limit(MAX_OF_A_NAME)
+                .map(cycle -> explained(Cycles.name(cycle, model), cycle, transactions))
+                .toList();
+        int all = refuted.cycles().size();
+        return new Anomaly(
+                "cyclic-versions",
+                "cyclic-versions: " + refuted.everyOrder() + " leads to one of " + all + " cycles"
+                        + (all > cycles.size() ? ", such as these\n" : "\n") + text(cycles),
+                refuted.cycles().stream()
+                        .flatMap(List::stream)
+                        .map(edge -> transactions.get(edge.from()).operation())
+                        .toList());
     }
 
     private static Anomaly explained(String name, List<Dependency> cycle, List<ObservedTransaction> transactions) {

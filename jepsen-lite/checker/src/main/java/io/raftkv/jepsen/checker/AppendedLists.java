@@ -8,6 +8,7 @@ import io.raftkv.jepsen.checker.txn.DependencyGraph;
 import io.raftkv.jepsen.checker.txn.ObservedTransaction;
 import io.raftkv.jepsen.checker.txn.ObservedTransaction.Append;
 import io.raftkv.jepsen.checker.txn.ObservedTransaction.Read;
+import io.raftkv.jepsen.checker.txn.VersionOrderSearch;
 import io.raftkv.jepsen.checker.txn.Versions;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
@@ -93,6 +94,20 @@ final class AppendedLists implements Versions {
         for (String key : keys) {
             addDependencies(key, graph);
         }
+    }
+
+    @Override
+    public List<VersionOrderSearch.Write> unordered() {
+        var unseen = new LinkedHashSet<VersionOrderSearch.Write>();
+        writers.forEach((key, values) -> {
+            var known = new HashSet<Object>(longest.getOrDefault(key, List.of()));
+            values.forEach((value, writer) -> {
+                if (!known.contains(value) && committed.get(writer)) {
+                    unseen.add(new VersionOrderSearch.Write(key, writer, List.of()));
+                }
+            });
+        });
+        return List.copyOf(unseen);
     }
 
     private void addDependencies(String key, DependencyGraph graph) {

@@ -31,7 +31,7 @@ public enum ConsistencyModel {
         ConsistencyModel weakest = switch (anomaly) {
             case "G0", "own-write", "unwritten", "duplicate" -> READ_UNCOMMITTED;
             case "G1a", "G1b", "G1c", "incompatible-order", "future-read" -> READ_COMMITTED;
-            case "G-single", "G-nonadjacent", "internal", "lost-update" -> SNAPSHOT_ISOLATION;
+            case "G-single", "G-nonadjacent", "internal", "lost-update", "cyclic-versions" -> SNAPSHOT_ISOLATION;
             case "G2" -> REPEATABLE_READ;
             default -> STRICT_SERIALIZABLE;
         };

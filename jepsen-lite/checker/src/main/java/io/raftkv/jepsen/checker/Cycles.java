@@ -67,14 +67,14 @@ final class Cycles {
             var cycle = new ArrayList<>(List.of(first));
             cycle.addAll(searched.shortestWay(first.to(), first.from(), all, components));
             cycle.replaceAll(graph::original);
-            shortest.merge(name(cycle), cycle, (one, other) -> one.size() <= other.size() ? one : other);
+            shortest.merge(name(cycle, model), cycle, (one, other) -> one.size() <= other.size() ? one : other);
             if (searched.visits() - visitsBefore > MAX_VISITS) {
                 return;
             }
         }
     }
 
-    private String name(List<Dependency> cycle) {
+    static String name(List<Dependency> cycle, ConsistencyModel model) {
         long antiDependencies =
                 cycle.stream().filter(edge -> edge.kind() == Kind.RW).count();
         String name;

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.checker.txn.Dependency;
 import io.raftkv.jepsen.checker.txn.Dependency.Kind;
 import io.raftkv.jepsen.checker.txn.DependencyGraph;
+import io.raftkv.jepsen.checker.txn.VersionOrderSearch;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -28,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Checks that {@code read}, {@code write} and {@code cas} on registers are sequentially consistent: one order of the operations on all
  * keys explains every result, and keeps the order of each process. Each value may be written to a key only once.
  *
- * <p>The general problem is NP-complete. This checker derives orders that every explanation must have, until they form a cycle or
- * nothing more follows. So a violation is certain, but one that only a search through alternatives would show is missed.
+ * <p>The general problem is NP-complete. This checker searches for an order of the writes that fits. If it finds none, it derives
+ * the orders that every explanation must have, which mostly form a single cycle. If that does not decide either, and the search
+ * reaches its limit, the verdict is unknown.
  */
 public final class SequentialChecker implements Checker {
 
     private static final Set<Kind> ALL = Set.of(Kind.values());
+    private static final int MAX_CYCLES = 4;
 
     /** A key with a value; null if it is unset. */
     private record Version(String key, @Nullable Object value) {}
@@ -71,11 +74,26 @@ public final class SequentialChecker implements Checker {
         if (order.readers.isEmpty()) {
             return new Verdict.Unknown("no read was answered, so the order of the writes is unknown");
         }
+        var valid = new Verdict.Valid(
+                accesses.size() + " operations took effect, and are sequentially consistent as far as their reads tell");
+        // Deriving orders takes quadratic time, which a correct history can mostly do without.
+        if (order.graph.isAcyclic() && order.search() instanceof VersionOrderSearch.Found) {
+            return valid;
+        }
         List<Dependency> cycle = order.findCycle();
-        return cycle.isEmpty()
-                ? new Verdict.Valid(accesses.size()
-                        + " operations took effect, and are sequentially consistent as far as their reads tell")
-                : explain(cycle, accesses);
+        if (!cycle.isEmpty()) {
+            return explain("each of these must come before the next, and the last before the first", List.of(cycle), accesses);
+        }
+        return switch (order.search()) {
+            case VersionOrderSearch.Found found -> valid;
+            case VersionOrderSearch.Refuted refuted ->
+                explain(
+                        refuted.everyOrder() + " leads to one of " + refuted.cycles().size()
+                                + " cycles, in which each operation must come before the next, and the last before the first",
+                        refuted.cycles(),
+                        accesses);
+            case VersionOrderSearch.Undecided undecided -> new Verdict.Unknown(undecided.reason());
+        };
     }
 
     /** The operations that were acknowledged, and those of unknown outcome whose value one of the others has seen. */
@@ -123,20 +141,22 @@ public final class SequentialChecker implements Checker {
     }
 
     /** Omits the operations that only lie between two others of their process. */
-    private static Verdict explain(List<Dependency> cycle, List<Access> accesses) {
-        var text = new StringBuilder(
-                "not sequentially consistent: each of these must come before the next, and the last before the first");
+    private static Verdict explain(String headline, List<List<Dependency>> cycles, List<Access> accesses) {
+        var text = new StringBuilder("not sequentially consistent: " + headline);
         var shown = new ArrayList<Operation>();
-        Kind former = cycle.getLast().kind();
-        for (Dependency edge : cycle) {
-            if (edge.kind() != Kind.PROCESS || former != Kind.PROCESS) {
-                shown.add(accesses.get(edge.from()).operation());
-                text.append("\n  ")
-                        .append(Explanations.of(shown.getLast()))
-                        .append(", because ")
-                        .append(edge.reason());
+        for (int i = 0; i < Math.min(cycles.size(), MAX_CYCLES); i++) {
+            text.append(cycles.size() == 1 ? "" : "\ncycle " + (i + 1) + ":");
+            Kind former = cycles.get(i).getLast().kind();
+            for (Dependency edge : cycles.get(i)) {
+                if (edge.kind() != Kind.PROCESS || former != Kind.PROCESS) {
+                    shown.add(accesses.get(edge.from()).operation());
+                    text.append("\n  ")
+                            .append(Explanations.of(shown.getLast()))
+                            .append(", because ")
+                            .append(edge.reason());
+                }
+                former = edge.kind();
             }
-            former = edge.kind();
         }
         return new Verdict.Invalid(text.toString(), Set.of("not sequential"), Explanations.events(shown));
     }
@@ -209,6 +229,14 @@ public final class SequentialChecker implements Checker {
                 writersOfKey.forEach((key, writes) -> orderWrites(key, writes, earlierWrites(writes, sorted)));
             } while (orderedWrites.size() > known);
             return List.of();
+        }
+
+        /** Only if there is no cycle. */
+        VersionOrderSearch.Result search() {
+            var writes = new ArrayList<VersionOrderSearch.Write>();
+            writers.forEach((version, writer) -> writes.add(
+                    new VersionOrderSearch.Write(version.key(), writer, readers.getOrDefault(version, List.of()))));
+            return new VersionOrderSearch(accesses.stream().map(Access::operation).toList(), graph, writes, false).run();
         }
 
         /** For each access, those of the writes that must precede it, by their place among them. */

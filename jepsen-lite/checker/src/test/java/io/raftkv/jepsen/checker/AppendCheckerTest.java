@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.model.UnsuitableEventException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -171,6 +172,25 @@ class AppendCheckerTest {
         }
 
         assertThat(check()).isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
+    void registerCannotReturnToAValueThatMustHaveBeenOverwritten() throws UnsuitableEventException {
+        assertThat(checkReadAfterTwoWrites(20)).isInstanceOf(Verdict.Valid.class);
+        assertThat(checkReadAfterTwoWrites(10)).isInstanceOfSatisfying(Verdict.Invalid.class, verdict -> {
+            assertThat(verdict.kinds()).containsExactly("cyclic-versions");
+            assertThat(verdict.events()).containsExactly(0, 1, 2, 3, 4, 5);
+            assertThat(verdict.explanation())
+                    .contains("every order of the writes to key x", "(lost update)", "(stale read)");
+        });
+    }
+
+    /** The writer of 10 finds the key unset, so it comes before the writer of 20. */
+    private Verdict checkReadAfterTwoWrites(long value) throws UnsuitableEventException {
+        recorder.clear();
+        concurrent(List.of(Arrays.asList("r", "x", null), List.of("w", "x", 10L)), List.of(List.of("w", "x", 20L)));
+        sequential(List.of("r", "x", value));
+        return AppendChecker.ofRegisters(ConsistencyModel.STRICT_SERIALIZABLE).check(recorder.history());
     }
 
     private void sequential(Object... steps) {

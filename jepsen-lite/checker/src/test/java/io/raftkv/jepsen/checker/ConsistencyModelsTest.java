@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@link AppendChecker} for the models that are weaker than strict serializability. */
@@ -124,6 +126,42 @@ class ConsistencyModelsTest {
         assertThat(check(fork, ConsistencyModel.SNAPSHOT_ISOLATION).explanation())
                 .startsWith("G-nonadjacent");
         assertThat(check(fork, ConsistencyModel.READ_COMMITTED)).isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
+    void lostUpdateBreaksSnapshotIsolationEvenIfNobodyReadsTheResult() throws UnsuitableEventException {
+        var both = List.of(
+                new Txn(1, Map.of("x", List.of()), List.of("x")), new Txn(2, Map.of("x", List.of()), List.of("x")));
+
+        assertThat(check(both, ConsistencyModel.SNAPSHOT_ISOLATION).explanation())
+                .contains("lost update");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STRICT_SERIALIZABLE, STRICT_SERIALIZABLE",
+        "STRICT_SERIALIZABLE, SERIALIZABLE",
+        "STRICT_SERIALIZABLE, SNAPSHOT_ISOLATION",
+        "SERIALIZABLE, SERIALIZABLE",
+        "SNAPSHOT_ISOLATION, SNAPSHOT_ISOLATION",
+        "SNAPSHOT_ISOLATION, READ_COMMITTED",
+        "SNAPSHOT_ISOLATION, READ_UNCOMMITTED",
+        "SEQUENTIAL, SEQUENTIAL"
+    })
+    void longHistoryOfACorrectStoreWithTimeoutsIsGood(ConsistencyModel kept, ConsistencyModel claimed)
+            throws UnsuitableEventException {
+        boolean isSequential = claimed == ConsistencyModel.SEQUENTIAL;
+        int requests = Integer.getInteger("raftkv.jepsen.requests", 3_000);
+        // The keys are those of the workloads lin-kv and txn-rw-register.
+        var load = new SimulatedStore.Load(requests, 10, isSequential ? 3 : 5, isSequential ? 100 : 16, 10);
+        Checker checker = isSequential ? new SequentialChecker() : AppendChecker.ofRegisters(claimed);
+
+        assertThat(checker.check(SimulatedStore.correct(new Random(1), kept, true, load)))
+                .isInstanceOf(Verdict.Valid.class);
+        if (!isSequential) {
+            assertThat(new AppendChecker(claimed).check(SimulatedStore.correct(new Random(1), kept, false, load)))
+                    .isInstanceOf(Verdict.Valid.class);
+        }
     }
 
     @Test

@@ -9,15 +9,21 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SequentialCheckerTest {
+
+    /** Both values of x are read after both writes of y, and the reverse. No order of two writes follows on its own. */
+    private static final List<String> CROSSED =
+            List.of("wx1 wa1 rb1 ry1", "wx2 wb1 ra1 ry2", "wy1 wc1 rd1 rx1", "wy2 wd1 rc1 rx2");
 
     /** Each text is a process with operations such as wx1, rx0 (unset) and cx12. A final ? is an unknown outcome, and ! a failure. */
     private static Verdict check(List<String> processes) throws UnsuitableEventException {
@@ -87,21 +93,82 @@ class SequentialCheckerTest {
         }
     }
 
+    @Test
+    void violationThatOnlyTryingBothOrdersOfTwoWritesShowsIsFound() throws UnsuitableEventException {
+        assertThat(check(CROSSED)).isInstanceOfSatisfying(Verdict.Invalid.class, verdict -> {
+            assertThat(verdict.kinds()).containsExactly("not sequential");
+            assertThat(verdict.explanation()).contains("every order of the writes to keys x, y");
+        });
+    }
+
+    @Test
+    void unknownAndFailedOperationsGetTheVerdictOfASearchThroughAllOrders() throws UnsuitableEventException {
+        for (long seed = 1; seed <= Long.getLong("raftkv.jepsen.histories", 2_000); seed++) {
+            List<String> processes = randomProcesses(new SplittableRandom(seed));
+
+            assertThat(check(processes).conclusion())
+                    .as("seed %d: %s", seed, processes)
+                    .isEqualTo(hasOrder(processes, Map.of()) ? Conclusion.GOOD : Conclusion.VIOLATION);
+        }
+    }
+
+    /** Chance alone hardly ever makes a history that needs a search, so some are variations of one that does. */
+    private static List<String> randomProcesses(SplittableRandom random) {
+        boolean isVariation = random.nextInt(4) == 0;
+        var processes = new ArrayList<List<String>>();
+        for (String process : isVariation ? CROSSED : List.of("wx1", "wx2", "wy1", "wy2")) {
+            processes.add(new ArrayList<>(List.of(process.split(" ", -1))));
+        }
+        int[] last = {2, 2};
+        for (int i = random.nextInt(isVariation ? 3 : 8); i > 0; i--) {
+            int key = random.nextInt(2);
+            int seen = random.nextInt(last[key] + 1);
+            char kind = "rrrwc".charAt(random.nextInt(5));
+            List<String> words = processes.get(random.nextInt(processes.size()));
+            words.add(
+                    random.nextInt(words.size() + 1),
+                    "" + kind + "xy".charAt(key) + (kind == 'w' ? "" : seen) + (kind == 'r' ? "" : ++last[key]));
+        }
+        int oneIn = isVariation ? 40 : 10;
+        for (List<String> words : processes) {
+            words.replaceAll(word -> word + (random.nextInt(oneIn) < 2 ? "?" : random.nextInt(oneIn) == 0 ? "!" : ""));
+        }
+        processes.getFirst().add("rz0");
+        return processes.stream().map(words -> String.join(" ", words)).toList();
+    }
+
     private static boolean hasOrder(List<String> processes, Map<Character, Character> state) {
+        return hasOrder(processes, state, new HashSet<>());
+    }
+
+    /** An operation with an unknown outcome takes effect at any time after the earlier ones of its process, or never. */
+    private static boolean hasOrder(List<String> processes, Map<Character, Character> state, Set<String> tried) {
+        if (!tried.add(processes + " " + state)) {
+            return false;
+        }
+        boolean isComplete = true;
         for (int process = 0; process < processes.size(); process++) {
-            String word = processes.get(process).split(" ", 2)[0];
-            if (!word.isEmpty()
-                    && (word.startsWith("w") || state.getOrDefault(word.charAt(1), '0') == word.charAt(2))) {
-                var rest = new ArrayList<>(processes);
-                rest.set(
-                        process, processes.get(process).substring(word.length()).strip());
-                var next = new HashMap<>(state);
-                next.put(word.charAt(1), word.charAt(word.length() - 1));
-                if (hasOrder(rest, next)) {
-                    return true;
+            for (String word : processes.get(process).split(" ", -1)) {
+                if (word.isEmpty() || word.endsWith("!")) {
+                    continue;
+                }
+                if (word.startsWith("w") || state.getOrDefault(word.charAt(1), '0') == word.charAt(2)) {
+                    var words = new ArrayList<>(List.of(processes.get(process).split(" ", -1)));
+                    words.remove(word);
+                    var rest = new ArrayList<>(processes);
+                    rest.set(process, String.join(" ", words));
+                    var next = new TreeMap<>(state);
+                    next.put(word.charAt(1), word.charAt(word.startsWith("c") ? 3 : 2));
+                    if (hasOrder(rest, next, tried)) {
+                        return true;
+                    }
+                }
+                if (!word.endsWith("?")) {
+                    isComplete = false;
+                    break;
                 }
             }
         }
-        return processes.stream().allMatch(String::isEmpty);
+        return isComplete;
     }
 }

@@ -72,6 +72,10 @@ public final class DependencyGraph {
                 .toList();
     }
 
+    public boolean isAcyclic() {
+        return Arrays.stream(components(Set.of(Kind.values()))).distinct().count() == outgoing.size();
+    }
+
     /** The number of the strongly connected component of each transaction (Tarjan's algorithm, without recursion). */
     public int[] components(Set<Kind> kinds) {
         int size = outgoing.size();

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.checker.txn;
 
+import java.util.List;
 import java.util.Set;
 
 /** What the reads of transactions tell about the order of each key's values. */
@@ -13,4 +14,7 @@ public interface Versions {
 
     /** Adds the order of transactions that follows from the reads. */
     void addDependencies(DependencyGraph graph);
+
+    /** The writes of which the dependencies may not tell the order. */
+    List<VersionOrderSearch.Write> unordered();
 }

@@ -4,6 +4,7 @@ import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.checker.txn.Dependency.Kind;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values written to registers and read from them. Unlike a list, a register does not show the order of its values. Only
  * this is known: the unset register comes first; a value comes before the one that its reader writes; and, if real time counts,
- * before the values of transactions that begin after its writer has ended. So some anomalies stay hidden.
+ * before the values of transactions that begin after its writer has ended. The rest is left to a {@link VersionOrderSearch}.
  */
 public final class WrittenRegisters implements Versions {
 
@@ -164,6 +165,16 @@ public final class WrittenRegisters implements Versions {
                 }
             }
         });
+    }
+
+    @Override
+    public List<VersionOrderSearch.Write> unordered() {
+        var writes = new ArrayList<VersionOrderSearch.Write>();
+        writersOfKey.forEach((key, itsWriters) -> itsWriters.stream().filter(committed::get).forEach(writer -> {
+            var last = new Version(key, transactions.get(writer).appendsTo(key).getLast());
+            writes.add(new VersionOrderSearch.Write(key, writer, readers.getOrDefault(last, Set.of())));
+        }));
+        return writes;
     }
 
     private boolean isAfter(int earlier, int later) {
