@@ -3,6 +3,7 @@ package io.raftkv.jepsen.checker;
 import io.raftkv.jepsen.checker.explain.Explanations;
 import io.raftkv.jepsen.checker.txn.Anomaly;
 import io.raftkv.jepsen.checker.txn.AnomalyNames;
+import io.raftkv.jepsen.checker.txn.Dependency;
 import io.raftkv.jepsen.checker.txn.Dependency.Kind;
 import io.raftkv.jepsen.checker.txn.DependencyGraph;
 import io.raftkv.jepsen.checker.txn.ObservedTransaction;
@@ -44,6 +45,9 @@ final class AppendedLists implements Versions {
     private final Map<String, List<?>> longest = new HashMap<>();
     private final Map<String, Set<Seen>> seen = new HashMap<>();
     private final Set<Anomaly> anomalies = new LinkedHashSet<>();
+
+    /** All that is known about the order of the appends if reads may be dirty. */
+    private final Set<Dependency> dirtyOrder = new LinkedHashSet<>();
 
     /**
      * The transactions that took effect. These are the acknowledged transactions, and those with an unknown outcome if
@@ -89,6 +93,10 @@ final class AppendedLists implements Versions {
 
     @Override
     public void addDependencies(DependencyGraph graph) {
+        if (model == ConsistencyModel.READ_UNCOMMITTED) {
+            dirtyOrder.forEach(edge -> graph.add(edge.from(), edge.to(), edge.kind(), edge.reason()));
+            return;
+        }
         var keys = new LinkedHashSet<>(writers.keySet());
         keys.addAll(longest.keySet());
         for (String key : keys) {
@@ -184,19 +192,22 @@ final class AppendedLists implements Versions {
                             .add(append.value());
                 case Read read -> {
                     List<Object> mine = own.getOrDefault(read.key(), List.of());
+                    if (model == ConsistencyModel.READ_UNCOMMITTED) {
+                        orderDirty(number, read);
+                    }
                     int version = read.values().size() - mine.size();
-                    if (version < 0
-                            || !read.values()
+                    boolean endsWithOwn = version >= 0
+                            && read.values()
                                     .subList(version, read.values().size())
-                                    .equals(mine)) {
-                        // Weak models allow the appends of others among its own, but none allows it to miss its own.
-                        boolean isInternal =
-                                model.forbids("internal") || read.values().containsAll(mine);
-                        anomaly(
-                                isInternal ? "internal" : "own-write",
-                                number,
-                                read,
-                                "without its own earlier appends " + mine);
+                                    .equals(mine);
+                    if (!endsWithOwn) {
+                        // The appends of others may follow its own as far as that makes no forbidden cycle.
+                        if (!model.forbids("internal") && read.values().containsAll(mine)) {
+                            judge(number, read, read.values(), mine);
+                        } else {
+                            String name = model.forbids("internal") ? "internal" : "own-write";
+                            anomaly(name, number, read, "without its own earlier appends " + mine);
+                        }
                         continue;
                     }
                     List<?> others = read.values().subList(0, version);
@@ -208,15 +219,42 @@ final class AppendedLists implements Versions {
                                 read,
                                 "though it read " + earlier + " of other transactions before");
                     }
-                    judge(number, read, others);
+                    judge(number, read, others, mine);
                 }
             }
         }
     }
 
-    private void judge(int number, Read read, List<?> others) {
+    /**
+     * A dirty read may show appends that are undone later, and lack some that end up before those it shows. It tells only
+     * the order of the acknowledged ones in it.
+     */
+    private void orderDirty(int number, Read read) {
+        Object earlier = null;
+        int former = -1;
+        for (Object value : read.values()) {
+            Integer writer = writer(read.key(), value);
+            if (writer == null || !transactions.get(writer).isAcknowledged()) {
+                continue;
+            }
+            if (writer == former) {
+                List<Object> all = transactions.get(writer).appendsTo(read.key());
+                if (all.indexOf(earlier) > all.indexOf(value)) {
+                    anomaly("G0", number, read, "though T" + writer + " appended " + all + " in this order");
+                }
+            } else if (earlier != null) {
+                String reason = "its " + earlier + " comes before T" + writer + "'s " + value + " at key " + read.key();
+                dirtyOrder.add(new Dependency(former, writer, Kind.WW, reason));
+            }
+            earlier = value;
+            former = writer;
+        }
+    }
+
+    /** Judges a read of which {@code others} is the part that others determine, after its own appends {@code mine}. */
+    private void judge(int number, Read read, List<?> others, List<Object> mine) {
         var known = new HashSet<Object>();
-        for (Object value : others) {
+        for (Object value : read.values()) {
             Integer writer = value == null
                     ? null
                     : writers.getOrDefault(read.key(), Map.of()).get(value);
@@ -226,13 +264,17 @@ final class AppendedLists implements Versions {
                 anomaly("unwritten", number, read, "in which " + value + " was never appended");
             } else if (transactions.get(writer).isFailed()) {
                 anomaly("G1a", number, read, "in which " + value + " is of T" + writer + ", which failed");
-            } else if (writer == number) {
+            } else if (writer == number && !mine.contains(value)) {
                 anomaly(
                         "future-read",
                         number,
                         read,
                         "in which " + value + " is appended only later by T" + number + " itself");
             }
+        }
+        if (!mine.isEmpty()
+                && !read.values().stream().filter(mine::contains).toList().equals(mine)) {
+            anomaly("own-write", number, read, "though it appended " + mine + " in this order");
         }
         judgeParts(number, read, others);
         List<?> other = longest.getOrDefault(read.key(), List.of());

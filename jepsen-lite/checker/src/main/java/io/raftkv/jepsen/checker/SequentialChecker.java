@@ -74,21 +74,23 @@ public final class SequentialChecker implements Checker {
         if (order.readers.isEmpty()) {
             return new Verdict.Unknown("no read was answered, so the order of the writes is unknown");
         }
-        var valid = new Verdict.Valid(
-                accesses.size() + " operations took effect, and are sequentially consistent as far as their reads tell");
+        var valid = new Verdict.Valid(accesses.size()
+                + " operations took effect, and are sequentially consistent as far as their reads tell");
         // Deriving orders takes quadratic time, which a correct history can mostly do without.
         if (order.graph.isAcyclic() && order.search() instanceof VersionOrderSearch.Found) {
             return valid;
         }
         List<Dependency> cycle = order.findCycle();
         if (!cycle.isEmpty()) {
-            return explain("each of these must come before the next, and the last before the first", List.of(cycle), accesses);
+            return explain(
+                    "each of these must come before the next, and the last before the first", List.of(cycle), accesses);
         }
         return switch (order.search()) {
             case VersionOrderSearch.Found found -> valid;
             case VersionOrderSearch.Refuted refuted ->
                 explain(
-                        refuted.everyOrder() + " leads to one of " + refuted.cycles().size()
+                        refuted.everyOrder() + " leads to one of "
+                                + refuted.cycles().size()
                                 + " cycles, in which each operation must come before the next, and the last before the first",
                         refuted.cycles(),
                         accesses);
@@ -236,7 +238,9 @@ public final class SequentialChecker implements Checker {
             var writes = new ArrayList<VersionOrderSearch.Write>();
             writers.forEach((version, writer) -> writes.add(
                     new VersionOrderSearch.Write(version.key(), writer, readers.getOrDefault(version, List.of()))));
-            return new VersionOrderSearch(accesses.stream().map(Access::operation).toList(), graph, writes, false).run();
+            return new VersionOrderSearch(
+                            accesses.stream().map(Access::operation).toList(), graph, writes, false)
+                    .run();
         }
 
         /** For each access, those of the writes that must precede it, by their place among them. */

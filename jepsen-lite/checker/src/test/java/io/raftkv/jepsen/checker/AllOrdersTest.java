@@ -2,14 +2,18 @@ package io.raftkv.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.jepsen.checker.txn.ObservedTransaction;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.MvccModel;
 import io.raftkv.jepsen.model.SetModel;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares verdicts on small random histories with those of {@link BruteForce}, which tries all orders. */
+/** Compares verdicts on small random histories with those of {@link BruteForce} and {@link AllCommitOrders}, which try all orders. */
 class AllOrdersTest {
 
     private static final long HISTORIES = Long.getLong("raftkv.jepsen.histories", 2_000);
@@ -28,6 +32,36 @@ class AllOrdersTest {
             assertThat(new AppendChecker().check(history) instanceof Verdict.Invalid)
                     .as("%s: %s", seed, history)
                     .isNotEqualTo(BruteForce.isLinearizable(new ListsModel(), history));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SEQUENTIAL")
+    void transactionsOnRegistersAreGoodExactlyWhenAnOrderOfCommitsFits(ConsistencyModel model)
+            throws UnsuitableEventException {
+        compareTransactions(AppendChecker.ofRegisters(model), model, true);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SEQUENTIAL")
+    void transactionsOnListsAreGoodExactlyWhenAnOrderOfCommitsFits(ConsistencyModel model)
+            throws UnsuitableEventException {
+        compareTransactions(new AppendChecker(model), model, false);
+    }
+
+    private static void compareTransactions(Checker checker, ConsistencyModel model, boolean isOfRegisters)
+            throws UnsuitableEventException {
+        compare((random, seed) -> {
+            History history = SimulatedStore.faulty(random, isOfRegisters);
+            boolean hasRead = false;
+            for (Operation operation : history.operations()) {
+                hasRead |= ObservedTransaction.of(operation, isOfRegisters).hasRead();
+            }
+            boolean isPossible = AllCommitOrders.isPossible(history, model, isOfRegisters);
+
+            assertThat(checker.check(history).conclusion())
+                    .as("%s: %s", seed, history)
+                    .isEqualTo(!isPossible ? Conclusion.VIOLATION : hasRead ? Conclusion.GOOD : Conclusion.UNKNOWN);
         });
     }
 

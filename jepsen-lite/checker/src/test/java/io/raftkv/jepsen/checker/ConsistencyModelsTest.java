@@ -165,6 +165,29 @@ class ConsistencyModelsTest {
     }
 
     @Test
+    void storeThatKeepsRealTimeIsGoodEvenIfItsClaimLeavesTooManyOrdersOpen() throws UnsuitableEventException {
+        var crowd = new SimulatedStore.Load(3_000, 100, 20, 32, 10);
+        var history = SimulatedStore.correct(new Random(3_002), ConsistencyModel.STRICT_SERIALIZABLE, true, crowd);
+
+        assertThat(AppendChecker.ofRegisters(ConsistencyModel.SNAPSHOT_ISOLATION)
+                        .check(history))
+                .isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
+    void dirtyReadsMayLackAppendsButMustAgreeOnTheirOrder() throws UnsuitableEventException {
+        var all = new ArrayList<>(List.of(
+                new Txn(1, Map.of(), KEYS),
+                new Txn(2, Map.of(), KEYS),
+                new Txn(3, Map.of("x", List.of(1L), "y", List.of(2L)), List.of())));
+        assertThat(check(all, ConsistencyModel.READ_UNCOMMITTED)).isInstanceOf(Verdict.Valid.class);
+
+        all.add(new Txn(4, Map.of("x", List.of(1L, 2L)), List.of()));
+        all.add(new Txn(5, Map.of("x", List.of(2L, 1L)), List.of()));
+        assertThat(check(all, ConsistencyModel.READ_UNCOMMITTED).explanation()).startsWith("G0");
+    }
+
+    @Test
     void anomalyIsFoundAfterAnyAmountOfLegalWriteSkew() throws UnsuitableEventException {
         var all = new ArrayList<Txn>();
         for (int pair = 0; pair < Integer.getInteger("raftkv.jepsen.write-skews", 3_000); pair++) {

@@ -200,7 +200,12 @@ final class SimulatedStore {
         if (model == ConsistencyModel.SEQUENTIAL) {
             Step only = request.steps.getFirst();
             String function = only.written() == null ? "read" : "write";
-            recorder.event(request.process, type, function, only.key(), steps.getFirst().getLast());
+            recorder.event(
+                    request.process,
+                    type,
+                    function,
+                    only.key(),
+                    steps.getFirst().getLast());
         } else {
             recorder.event(request.process, type, "txn", steps);
         }

@@ -85,11 +85,17 @@ final class TopologicalOrder<L> {
             if (ancestors.containsKey(edge.to())) {
                 var cycle = new ArrayList<>(List.of(edge));
                 while (cycle.getLast().to() != edge.from()) {
-                    cycle.add(Objects.requireNonNull(ancestors.get(cycle.getLast().to())));
+                    cycle.add(
+                            Objects.requireNonNull(ancestors.get(cycle.getLast().to())));
                 }
                 return cycle;
             }
-            moveTo(first, ancestors.keySet().stream().mapToInt(this::position).sorted().toArray());
+            moveTo(
+                    first,
+                    ancestors.keySet().stream()
+                            .mapToInt(this::position)
+                            .sorted()
+                            .toArray());
             steps += (last - first) / 16;
         }
         incoming.get(edge.to()).add(edge);

@@ -67,7 +67,8 @@ public final class VersionOrderSearch {
     }
 
     /** What an edge stands for. That from a start to its commit has no dependency, and a known one has no choice. */
-    private record Cause(@Nullable Dependency dependency, @Nullable Choice choice) {}
+    private record Cause(
+            @Nullable Dependency dependency, @Nullable Choice choice) {}
 
     /** Choices that cannot all hold, because of a cycle or of other nogoods. */
     private static final class Nogood {
@@ -278,7 +279,10 @@ public final class VersionOrderSearch {
         String key = earlier.key();
         var dependencies = new ArrayList<Dependency>();
         dependencies.add(new Dependency(
-                earlier.writer(), later, Kind.WW, "the next one overwrites its value at key " + key + " in this order"));
+                earlier.writer(),
+                later,
+                Kind.WW,
+                "the next one overwrites its value at key " + key + " in this order"));
         for (int reader : earlier.readers()) {
             if (reader != later) {
                 String reason = "the next one overwrites what it read at key " + key + " in this order";

@@ -7,7 +7,6 @@ import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +36,9 @@ public final class WrittenRegisters implements Versions {
 
     /** Who has read each version and then written its key. */
     private final Map<Version, Set<Integer>> successors = new HashMap<>();
+
+    /** Who has read each version from another transaction after writing its key itself. */
+    private final Map<Version, Set<Integer>> overwrittenReaders = new LinkedHashMap<>();
 
     private final Set<Anomaly> anomalies = new LinkedHashSet<>();
     private final BitSet committed = new BitSet();
@@ -70,29 +72,41 @@ public final class WrittenRegisters implements Versions {
     private void read(int number) {
         var known = new HashMap<String, Version>();
         var lastRead = new HashMap<String, Version>();
-        var written = new HashSet<String>();
+        var written = new HashMap<String, List<Object>>();
         for (ObservedTransaction.Step step : transactions.get(number).steps()) {
             String key = step.key();
             switch (step) {
                 case ObservedTransaction.Append write -> {
                     known.put(key, new Version(key, write.value()));
-                    if (written.add(key) && lastRead.containsKey(key)) {
+                    if (!written.containsKey(key) && lastRead.containsKey(key)) {
                         overwrite(number, lastRead.get(key));
                     }
+                    written.computeIfAbsent(key, none -> new ArrayList<>()).add(write.value());
                 }
                 case ObservedTransaction.Read read -> {
                     var version = new Version(
                             key, read.values().isEmpty() ? null : read.values().getFirst());
                     Version before = known.put(key, version);
-                    if (version.value() == null && written.contains(key)) {
+                    List<Object> own = written.getOrDefault(key, List.of());
+                    boolean isOwn = version.value() != null && own.contains(version.value());
+                    if (version.value() == null && !own.isEmpty()) {
                         anomaly("own-write", number, version, "though it had written that key");
+                    } else if (isOwn && !own.getLast().equals(version.value())) {
+                        anomaly("own-write", number, version, "though it had overwritten that with " + own.getLast());
                     } else if (before != null && !before.equals(version)) {
                         anomaly("internal", number, version, "though it had " + before.value() + " there before");
                     }
-                    if (!version.equals(before) && isSound(number, version) && !written.contains(key)) {
+                    if (version.equals(before) || isOwn) {
+                        continue;
+                    }
+                    if (isSound(number, version) && own.isEmpty()) {
                         readers.computeIfAbsent(version, none -> new LinkedHashSet<>())
                                 .add(number);
                         lastRead.put(key, version);
+                    } else if (!own.isEmpty()) {
+                        overwrittenReaders
+                                .computeIfAbsent(version, none -> new LinkedHashSet<>())
+                                .add(number);
                     }
                 }
             }
@@ -165,15 +179,28 @@ public final class WrittenRegisters implements Versions {
                 }
             }
         });
+        overwrittenReaders.forEach((version, itsReaders) -> {
+            Integer writer = writers.get(version);
+            if (writer != null && committed.get(writer)) {
+                String what = version.value() + " at key " + version.key();
+                for (int reader : itsReaders) {
+                    graph.add(reader, writer, Kind.WW, "it read T" + writer + "'s " + what + " after its own write");
+                    graph.add(writer, reader, Kind.WR, "T" + reader + " read its " + what);
+                }
+            }
+        });
     }
 
     @Override
     public List<VersionOrderSearch.Write> unordered() {
         var writes = new ArrayList<VersionOrderSearch.Write>();
-        writersOfKey.forEach((key, itsWriters) -> itsWriters.stream().filter(committed::get).forEach(writer -> {
-            var last = new Version(key, transactions.get(writer).appendsTo(key).getLast());
-            writes.add(new VersionOrderSearch.Write(key, writer, readers.getOrDefault(last, Set.of())));
-        }));
+        writersOfKey.forEach((key, itsWriters) -> itsWriters.stream()
+                .filter(committed::get)
+                .forEach(writer -> {
+                    var last = new Version(
+                            key, transactions.get(writer).appendsTo(key).getLast());
+                    writes.add(new VersionOrderSearch.Write(key, writer, readers.getOrDefault(last, Set.of())));
+                }));
         return writes;
     }
 
