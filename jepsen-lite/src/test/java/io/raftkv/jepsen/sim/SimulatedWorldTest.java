@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Execution(ExecutionMode.CONCURRENT)
@@ -40,6 +41,22 @@ class SimulatedWorldTest {
     static Stream<String> nemeses() {
         return Stream.concat(Stream.of("none"), Nemeses.all().stream().map(Nemesis::name))
                 .filter(name -> !DEADLY.contains(name));
+    }
+
+    /** They cannot survive most faults, but the tester must. */
+    @ParameterizedTest
+    @CsvSource({"1, 3", "2, 4"})
+    @Tag("slow")
+    void smallestClustersGetAVerdictUnderEveryFault(int nodes, long seed) {
+        for (var nemesis : Nemeses.all()) {
+            if (Nemeses.canAffect(nemesis.name(), nodes)) {
+                var spec = TestSpec.of("set", nemesis.name(), seed).nodes(nodes).time(Duration.ofSeconds(15));
+
+                assertThat(SimulatedWorld.run(spec).findings())
+                        .as(spec.commandLine("sim"))
+                        .isNotEmpty();
+            }
+        }
     }
 
     @ParameterizedTest

@@ -208,6 +208,9 @@ final class Recovery {
             }
         }
         List<Long> members = all.stream().filter(this::isMember).toList();
+        if (members.isEmpty()) {
+            return null; // the absent server is the whole cluster
+        }
         var times = new ArrayList<Duration>();
         for (int elections = 0; times.isEmpty(); elections++) {
             var before = configuration();
