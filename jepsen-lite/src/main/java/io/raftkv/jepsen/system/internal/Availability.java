@@ -112,7 +112,9 @@ record Availability(Duration claim, List<String> mustSurvive) {
                         ? ""
                         : "; not tested without " + String.join(", ", undecided)
                                 + ", because the faults changed before writes resumed");
-        return survived.containsAll(mustSurvive) ? new Verdict.Valid(text) : new Verdict.Unknown(text);
+        return !longest.isEmpty() && survived.containsAll(mustSurvive)
+                ? new Verdict.Valid(text)
+                : new Verdict.Unknown(text);
     }
 
     /**

@@ -95,7 +95,7 @@ final class OperatorFaults {
         return switch (action.nemesis()) {
             case SystemNemeses.GRACEFUL_STOP -> ProcessNemesis.each(servers, target, id -> stop(id, repairs));
             case SystemNemeses.ROLLING_UPGRADE -> upgrade(target.in(servers));
-            default -> ProcessNemesis.each(servers, target, id -> beginCustom(action.nemesis(), id, repairs));
+            default -> ProcessNemesis.each(servers, target, id -> beginCustom(action, id, repairs));
         };
     }
 
@@ -130,7 +130,8 @@ final class OperatorFaults {
         return hasMetClients;
     }
 
-    private boolean beginCustom(String name, long planned, Queue<Runnable> repairs) {
+    private boolean beginCustom(Step action, long planned, Queue<Runnable> repairs) {
+        String name = action.nemesis();
         CustomFault fault = requireNonNull(system.customFaults().get(name));
         Long id = withRole(fault.at(), planned);
         boolean keepsServer = fault.server() == CustomFault.Effect.KEEP;
@@ -144,7 +145,11 @@ final class OperatorFaults {
         Supplier<String> end =
                 () -> fault.end().isEmpty() ? "" : servers.run(name + " end", fault.end(), server, false);
         if (keepsServer) {
-            return beginOnce(id, begin, end, repairs);
+            boolean hasBegun = beginOnce(id, begin, end, repairs);
+            if (fault.end().isEmpty() && !isEndedLater(action)) {
+                underCustomFault.remove(id); // or its server would never count for the claim of availability again
+            }
+            return hasBegun;
         }
         // A command that fails may have removed the member or not. Only its success makes it safe to go on.
         require(begin);
@@ -154,6 +159,13 @@ final class OperatorFaults {
         }
         repairs.add(() -> rejoin(id, end));
         return !isHealed();
+    }
+
+    private boolean isEndedLater(Step start) {
+        return run.plan().schedule().steps().stream()
+                .anyMatch(step -> step.phase() == Step.Phase.END
+                        && step.nemesis().equals(start.nemesis())
+                        && step.at().compareTo(start.at()) >= 0);
     }
 
     /** The planned server if it has the role, or else any that has. */

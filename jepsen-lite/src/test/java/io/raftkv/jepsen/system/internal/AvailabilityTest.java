@@ -47,6 +47,14 @@ class AvailabilityTest {
     }
 
     @Test
+    void aClaimThatWasNotMeasuredHasNotPassed() {
+        var verdict = new Availability(Duration.ofSeconds(5), List.of()).check(new History(List.of()), List.of());
+
+        assertThat(verdict).isInstanceOf(Verdict.Unknown.class);
+        assertThat(verdict.explanation()).contains("none was measured");
+    }
+
+    @Test
     void aLateOrMissingFailoverIsAViolation() {
         assertThat(check(20, 17, "n2")).isInstanceOf(Verdict.Invalid.class);
         assertThat(check(20, 30, "n2").explanation()).startsWith("no write succeeded for 10.0 s without n1");
