@@ -31,6 +31,8 @@ def perform(steps: list[list]) -> dict:
         return {"type": "fail", "error": "refused"}
     if bug == "only-blind-writes-after-restart" and is_restarted and 0 < len(written) < len(steps):
         return {"type": "fail", "error": "refused"}
+    if written and bug == "writes-only-after-restart" and not is_restarted:
+        return {"type": "fail", "error": "refused"}
     if written and bug == "crashes-once" and not os.path.exists("crashed"):
         os.mkdir("crashed")
         print("panic", flush=True)

@@ -5,7 +5,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.client.internal.Commit;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Moment;
@@ -147,7 +146,7 @@ public final class EtcdTarget implements Target {
     private ProcessNetwork networkOf(ProcessOptions options) {
         return switch (options.network()) {
             case PROXY -> new ProxyNetwork(options.program(), places, temp.path());
-            case NAMESPACES -> new NamespaceNetwork(places, schedule, temp);
+            case NAMESPACES -> new NamespaceNetwork(places, schedule, false, temp);
         };
     }
 
@@ -295,24 +294,14 @@ public final class EtcdTarget implements Target {
         // The other workloads have rare requests, which only a whole campaign can require.
         Verdict served =
                 workload.data().isPresent() ? Examination.both(tested, NodeWorkloads.everyKindServed(history)) : tested;
-        findings.add(new Finding(
-                "test",
-                served instanceof Verdict.Valid && workload.data().isPresent() && !servedUnderFaults(history)
-                        ? Finding.warning(
-                                "some type of request succeeded only after the faults, so the run has tested little; raise --time, or use a less busy machine; "
-                                        + served.explanation())
-                        : served));
+        findings.add(new Finding("test", served));
         progress.accept("checking " + history.operations().size() + " operations");
         findings.add(Examination.checked(workload, history));
     }
 
-    private boolean servedUnderFaults(History history) {
-        var events = history.events().stream()
-                .takeWhile(event ->
-                        event.process() != Event.NEMESIS || !event.function().equals("heal"))
-                .toList();
-        return schedule.steps().isEmpty()
-                || NodeWorkloads.everyKindServed(new History(events)) instanceof Verdict.Valid;
+    @Override
+    public boolean hasWrites(History part) {
+        return workload.data().isEmpty() || NodeWorkloads.everyKindServed(part) instanceof Verdict.Valid;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives each server its own Linux network namespace, all connected to one bridge. A packet filter cuts a link at its
  * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program. Slow and lossy links
- * lead through a {@link PacketRelay}. Clients have the address of the bridge, or a namespace of their own if their links get faults.
+ * lead through a {@link PacketRelay}. Clients have the address of the bridge, or a namespace of their own if their links get faults or their traffic is counted.
  */
 public final class NamespaceNetwork implements ProcessNetwork {
     /** These addresses exist only within the namespaces, so all runs can have the same. */
@@ -41,9 +42,11 @@ public final class NamespaceNetwork implements ProcessNetwork {
     private static final String FILTER = """
             table inet jepsen {
                 counter dropped {}
+                counter clients {}
+                chain count { type filter hook input priority -1; ip saddr %s counter name clients; }
                 chain input { type filter hook input priority 0; policy accept; }
             }
-            """;
+            """.formatted(PREFIX + CLIENTS);
     private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
 
     private final List<ServerLocation> servers;
@@ -61,11 +64,14 @@ public final class NamespaceNetwork implements ProcessNetwork {
     /**
      * Creates the namespaces for the faults of a schedule. The temporary directory removes them at its end.
      *
+     * @param countsClients whether {@link #unreachedByClients} will be asked
      * @throws HarnessException if that is impossible; the message says what is missing
      */
-    public NamespaceNetwork(List<ServerLocation> servers, Schedule schedule, TempDirectory temp) {
+    public NamespaceNetwork(
+            List<ServerLocation> servers, Schedule schedule, boolean countsClients, TempDirectory temp) {
         List<Fault> faults = schedule.steps().stream().map(Step::fault).toList();
-        this.clients = faults.stream().anyMatch(Fault.ClientLinks.class::isInstance)
+        boolean hasClientFaults = faults.stream().anyMatch(Fault.ClientLinks.class::isInstance);
+        this.clients = hasClientFaults || countsClients
                 ? new ServerLocation(CLIENTS, ServerLocation.LOOPBACK, 0, 0, temp.path())
                 : null;
         this.servers = servers;
@@ -87,7 +93,7 @@ public final class NamespaceNetwork implements ProcessNetwork {
         } catch (IOException e) {
             throw new HarnessException("cannot write to " + temp.path() + ": " + e, e);
         }
-        boolean hasBadLinks = clients != null
+        boolean hasBadLinks = hasClientFaults
                 || faults.stream().anyMatch(fault -> fault instanceof Fault.Links || fault instanceof Fault.OneLink);
         this.relay = hasBadLinks && PacketRelay.whyUnavailable().isEmpty()
                 ? new PacketRelay(namespaces, badLinks, temp)
@@ -196,10 +202,24 @@ public final class NamespaceNetwork implements ProcessNetwork {
         long before = dropped;
         dropped = 0;
         for (ServerLocation server : unheard.keySet()) {
-            var count = PACKETS.matcher(namespaces.administer(namespace(server), "", nft, "list", "counters"));
-            dropped += count.find() ? Long.parseLong(count.group(1)) : 0;
+            dropped += packets(server, "dropped");
         }
         return dropped > before;
+    }
+
+    @Override
+    public Optional<List<ServerLocation>> unreachedByClients() {
+        var unreached = servers.stream()
+                .filter(server -> packets(server, "clients") == 0)
+                .toList();
+        // Clients that have sent nothing at all use another way, such as a socket in the file system.
+        return unreached.size() == servers.size() ? Optional.empty() : Optional.of(unreached);
+    }
+
+    private long packets(ServerLocation server, String counter) {
+        var count = PACKETS.matcher(
+                namespaces.administer(namespace(server), "", nft, "list", "counter", "inet", "jepsen", counter));
+        return count.find() ? Long.parseLong(count.group(1)) : 0;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.raftkv.raft.sim.LinkConditions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,11 @@ public interface ProcessNetwork extends AutoCloseable {
     /** Whether faults of clients' links have met traffic since the last call; true if the network does not measure that. */
     default boolean hasDisturbedClients() {
         return true;
+    }
+
+    /** The servers to which no client has sent a packet so far; empty if the network cannot tell. */
+    default Optional<List<ServerLocation>> unreachedByClients() {
+        return Optional.empty();
     }
 
     /** Gives each link between servers its conditions. */

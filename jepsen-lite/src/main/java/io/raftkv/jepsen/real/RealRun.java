@@ -18,6 +18,7 @@ import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.run.internal.ClientProcess;
+import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.raft.sim.Fault;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,6 +37,31 @@ import java.util.stream.Collectors;
 public final class RealRun implements World, RunTrace {
 
     private static final int MAX_NAMED = 4;
+
+    /** How often the schedule runs at most, while its faults have had no writes to endanger. */
+    private static final int MAX_ROUNDS = 5;
+
+    /** Faults that leave the members and their disks as they were, so that the same schedule fits again. */
+    private static final Set<Class<?>> REPEATABLE = Set.of(
+            Fault.Kill.class,
+            Fault.Restart.class,
+            Fault.Pause.class,
+            Fault.Resume.class,
+            Fault.PowerLoss.class,
+            Fault.Partition.class,
+            Fault.Flapping.class,
+            Fault.Links.class,
+            Fault.OneLink.class,
+            Fault.HealNetwork.class,
+            Fault.ClientLinks.class,
+            Fault.HealClients.class,
+            Fault.ClockDrift.class,
+            Fault.ClockJump.class,
+            Fault.ClockFreeze.class,
+            Fault.ClockStrobe.class,
+            Fault.HealClock.class,
+            Fault.TransferLeadership.class,
+            Fault.Compact.class);
 
     private final Plan plan;
     private final RunContext context;
@@ -121,15 +148,38 @@ public final class RealRun implements World, RunTrace {
         if (plan.schedule().steps().stream().anyMatch(step -> step.fault() instanceof Fault.PowerLoss)) {
             target.expectPowerLoss();
         }
-        timer.start(plan.schedule(), step -> target.atMomentOf(step, () -> inject(step)));
+        startSchedule();
         for (int number = 0; number < spec.clients(); number++) {
             var process = new ClientProcess(context.recorder(), number, Operations.processesPerRound(spec.clients()));
             var random = new SplittableRandom(spec.seed() * 1_000_003 + number);
             clients.add(process);
             threads.repeat(spec.rate() / (double) spec.clients(), random, target.client(number, process, random));
         }
+        letTimePass();
+        boolean isRepeatable = plan.schedule().steps().stream()
+                .allMatch(step -> REPEATABLE.contains(step.fault().getClass()));
+        for (int round = 2; round <= MAX_ROUNDS && isRepeatable && !hasEndangeredWrites(); round++) {
+            context.progress()
+                    .accept("too few writes have succeeded under the faults; round " + round + " of at most "
+                            + MAX_ROUNDS + " follows");
+            startSchedule();
+            letTimePass();
+        }
+    }
+
+    private boolean hasEndangeredWrites() {
+        return plan.schedule().steps().isEmpty()
+                || target.hasWrites(
+                        Examination.untilFaultsEnded(context.recorder().history()));
+    }
+
+    private void startSchedule() {
+        timer.start(plan.schedule(), step -> target.atMomentOf(step, () -> inject(step)));
+    }
+
+    private void letTimePass() {
         RunTimer.letPass(
-                spec.time(),
+                plan.spec().time(),
                 target::reportLeader,
                 () -> clients.stream().mapToLong(ClientProcess::began).sum(),
                 line -> {
@@ -205,7 +255,17 @@ public final class RealRun implements World, RunTrace {
 
     @Override
     public void judge(Verdict tested, List<Finding> findings) {
-        target.judge(tested, findings);
+        // If writes have never succeeded, the target says which ones.
+        boolean isEmpty = !hasEndangeredWrites() && target.hasWrites(history());
+        target.judge(
+                isEmpty
+                        ? Examination.both(
+                                tested,
+                                new Verdict.Unknown(
+                                        "some type of request succeeded only after the faults, so they had too little to endanger;"
+                                                + " leave a majority running for a part of the time, or use a less busy machine"))
+                        : tested,
+                findings);
         findings.replaceAll(finding -> new Finding(finding.check(), withServers(finding.verdict())));
     }
 

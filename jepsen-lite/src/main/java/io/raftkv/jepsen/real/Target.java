@@ -51,6 +51,9 @@ public interface Target {
         injection.run();
     }
 
+    /** Whether this part of the history has the successful writes that give faults something to endanger. */
+    boolean hasWrites(History part);
+
     /** Stops waiting for moments, before the faults are healed. */
     default void cancelMoments() {}
 

@@ -163,24 +163,6 @@ class SystemIT {
                 .doesNotContain("starting");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            ${n2.address} ${n2.port} | true
-            ${n2.port} ${dir}/log    | true
-            ${address} ${port}       | false
-            ${n1.port} ${n2.port}    | false
-            ${n1.port} ${peers}      | false
-            """)
-    void clientsThatCanAskOnlyOneServerGetAWarning(String arguments, boolean isWarned) throws IOException {
-        var description = SystemFile.read(system("python3 client.py " + arguments, "proxies: true"));
-        var notes = new ArrayList<String>();
-
-        SystemWorld.of(description, null, null, notes::add);
-
-        assertThat(notes.stream().anyMatch(note -> note.contains("names only n2")))
-                .isEqualTo(isWarned);
-    }
-
     @Test
     void aPartitionThatStopsNoTrafficIsNotGood() throws IOException {
         Printed printed = run(system(CLIENT, ""), SPLIT, "--clients", "1"); // only n1 is asked
@@ -384,6 +366,15 @@ class SystemIT {
     @Test
     void aSystemThatNeverFailsOverBreaksItsClaim() throws IOException {
         Printed printed = run(system(CLIENT, "writes-resume-within: 2s"), "0ms kill start kill S1\n");
+
+        assertThat(printed.text()).contains("violation: availability: no write succeeded for", "without n1");
+    }
+
+    @Test
+    void aCustomFaultWithoutAnEndHidesNoLaterOutage() throws IOException {
+        var system = system(CLIENT, "writes-resume-within: 2s\ncustom-faults: {nothing: \"true\"}");
+
+        Printed printed = run(system, "0ms custom:nothing start at S2\n1000ms kill start kill S1\n");
 
         assertThat(printed.text()).contains("violation: availability: no write succeeded for", "without n1");
     }

@@ -105,6 +105,25 @@ class SystemVerdictIT {
         assertThat(output).contains("a replica lags: n2", "limit of 7 s").doesNotContain("lost everywhere");
     }
 
+    @ParameterizedTest
+    @CsvSource({"namespaces, ${n1.address} ${port}", "proxy, ${n1.address} ${n1.port}"})
+    void clientsThatAllAskOneServerAreNotGood(String network, String arguments) throws Exception {
+        Path file = directory.resolve("system.yaml");
+        Files.writeString(
+                file, Files.readString(file).replace("client.py ${address} ${port}", "client.py " + arguments));
+
+        assertStatus(2, "--nodes 2 --nemesis none --time 1s --network " + network);
+        assertThat(output).contains("no client has sent anything to n2");
+    }
+
+    @Test
+    void faultsUnderWhichNoWriteSucceedsAreRepeatedAndThenNotGood() throws Exception {
+        environment.put("BUG", "writes-only-after-restart");
+
+        assertStatus(2, "--rate 50 --time 1s" + schedule("900ms kill start kill all"));
+        assertThat(output).contains("round 5 of at most 5", "succeeded only after the faults");
+    }
+
     @Test
     void aReplicaThatNeverServesAgainIsNotGood() throws Exception {
         environment.put("BUG", "stuck-replica");

@@ -51,6 +51,21 @@ public final class Examination {
                 + faultsIn(history) + " starts and ends of faults");
     }
 
+    /** The history up to the end of its last fault, or all of it so far if a fault is still in force or there was none. */
+    public static History untilFaultsEnded(History history) {
+        List<Event> events = history.events().stream()
+                .takeWhile(event -> !event.isNemesis() || !event.function().equals("heal"))
+                .toList();
+        for (int i = events.size() - 1; i >= 0; i--) {
+            if (events.get(i).isNemesis()
+                    && events.get(i).value() instanceof Map<?, ?> step
+                    && step.containsKey("fault")) {
+                return new History(Step.Phase.END.toString().equals(step.get("phase")) ? events.subList(0, i) : events);
+            }
+        }
+        return new History(events);
+    }
+
     /** The number of starts and ends of faults. It is lower than planned if the run ended early. */
     public static long faultsIn(History history) {
         return history.events().stream()

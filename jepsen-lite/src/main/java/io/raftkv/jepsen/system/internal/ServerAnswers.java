@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,9 +18,15 @@ final class ServerAnswers {
     private final List<AttachedClient> clients;
     private final SystemServers servers;
     private final boolean hasPrograms;
+    private final Supplier<List<String>> unasked;
 
-    /** @param hasPrograms false if the clients are lambdas, which may throw where a program must answer */
-    ServerAnswers(List<AttachedClient> clients, SystemServers servers, boolean hasPrograms) {
+    /**
+     * @param hasPrograms false if the clients are lambdas, which may throw where a program must answer
+     * @param unasked gives the names of the servers that no client has reached
+     */
+    ServerAnswers(
+            List<AttachedClient> clients, SystemServers servers, boolean hasPrograms, Supplier<List<String>> unasked) {
+        this.unasked = unasked;
         this.clients = clients;
         this.servers = servers;
         this.hasPrograms = hasPrograms;
@@ -50,7 +57,7 @@ final class ServerAnswers {
      * @param answeredFinalReads the names of the servers that have done so
      */
     Optional<Verdict> verdict(Set<String> answeredFinalReads) {
-        return untested().or(() -> warning(answeredFinalReads));
+        return untested().or(this::unreached).or(() -> warning(answeredFinalReads));
     }
 
     private Optional<Verdict> untested() {
@@ -63,6 +70,15 @@ final class ServerAnswers {
                                 ? ", where no client ever printed an answer: " + client.lastFailure()
                                         + "; see logs/clients.log, and answer fail or info if a server refuses"
                                 : ", where no client ever connected: " + client.lastFailure())));
+    }
+
+    private Optional<Verdict> unreached() {
+        return Optional.of(unasked.get())
+                .filter(names -> !names.isEmpty())
+                .map(
+                        names -> new Verdict.Unknown(
+                                "no client has sent anything to " + String.join(", ", names)
+                                        + ", so what is answered there was not tested; connect each client to its own ${address} and ${port}"));
     }
 
     /** Many systems serve only at their leader, so a server that refuses everything is no reason to fail. */

@@ -65,7 +65,7 @@ final class SystemClients {
             clients.add(client);
             run.temp().atEnd(client::close);
         }
-        this.answers = new ServerAnswers(clients, servers, world.connector() == null);
+        this.answers = new ServerAnswers(clients, servers, world.connector() == null, this::unasked);
     }
 
     private SystemClient connect(ServerLocation server) throws Exception {
@@ -75,6 +75,18 @@ final class SystemClients {
         TestedProcess process = machines.startClient(server);
         clientLog.follow(process.process().getErrorStream(), "of " + server.name() + ": ", line -> {});
         return new ClientProgram(process);
+    }
+
+    /** The servers that no client has asked, whichever server it was started for. */
+    private List<String> unasked() {
+        return machines.network()
+                .unreachedByClients()
+                .map(List::stream)
+                .orElseGet(() -> world.onlyServerOfClients().stream()
+                        .flatMap(only -> machines.places().stream()
+                                .filter(place -> !place.name().equals(only))))
+                .map(ServerLocation::name)
+                .toList();
     }
 
     ServerAnswers answers() {

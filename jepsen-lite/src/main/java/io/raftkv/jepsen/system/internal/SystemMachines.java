@@ -67,7 +67,7 @@ final class SystemMachines {
                 plan.schedule(), places.stream().map(ServerLocation::name).toList(), temp);
         if (kind == NetworkKind.NAMESPACES) {
             places.forEach(place -> ports.addAll(system.ports().values()));
-            this.network = new NamespaceNetwork(places, plan.schedule(), temp);
+            this.network = new NamespaceNetwork(places, plan.schedule(), true, temp);
         } else {
             ports.addAll(FreePorts.pick(servers * portNames.size(), temp::atEnd));
             this.network = new ProxyNetwork(places, temp.path());

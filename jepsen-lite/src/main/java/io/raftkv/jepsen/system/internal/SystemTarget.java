@@ -7,6 +7,7 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.net.ProcessNetwork;
+import io.raftkv.jepsen.node.internal.NodeRequest;
 import io.raftkv.jepsen.node.internal.NodeWorkload;
 import io.raftkv.jepsen.node.internal.NodeWorkloads;
 import io.raftkv.jepsen.os.ClockControl;
@@ -154,6 +155,12 @@ final class SystemTarget implements Target {
     @Override
     public Runnable client(int number, ClientProcess process, RandomGenerator random) {
         return () -> clients.performNext(number, process, random);
+    }
+
+    @Override
+    public boolean hasWrites(History part) {
+        return NodeRequest.hasWritten(part)
+                || part.events().stream().noneMatch(event -> NodeRequest.writes(event.function(), event.value()));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -75,12 +76,6 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         if (connector == null && system.client().isEmpty()) {
             throw new HarnessException(system.file() + " needs client: the command that starts one");
         }
-        String only = connector == null ? onlyServerNamedIn(system.client()) : null;
-        if (only != null && system.servers() > 1) {
-            notes.accept(
-                    "warning: client names only " + only + ", so what the other servers would answer is not tested;"
-                            + " to give each its own clients, write ${address} and ${port}");
-        }
         String problem = wanted == NetworkKind.PROXY ? "--network proxy was given" : Namespaces.problem();
         if (problem.isEmpty()) {
             return new SystemWorld(system, NetworkKind.NAMESPACES, connector);
@@ -97,15 +92,17 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         return new SystemWorld(system, NetworkKind.PROXY, connector);
     }
 
-    /** The server that a command names as in <code>${n1.port}</code>; null if it names none, others too, or its own. */
-    private static @Nullable String onlyServerNamedIn(List<String> command) {
+    /** The only server that the client's command names, for a network that does not count the clients' traffic. */
+    Optional<String> onlyServerOfClients() {
         var named = OF_A_SERVER
-                .matcher(String.join(" ", command))
+                .matcher(connector == null ? String.join(" ", system.client()) : "")
                 .results()
                 .map(found -> Objects.requireNonNullElse(found.group(1), ""))
                 .distinct()
                 .toList();
-        return named.size() == 1 && !named.getFirst().isEmpty() ? named.getFirst() : null;
+        return named.stream()
+                .filter(name -> named.size() == 1 && !name.isEmpty())
+                .findFirst();
     }
 
     /**
