@@ -256,11 +256,6 @@
         <artifactId>jepsen-lite-lessons</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <dependency>
-        <groupId>io.raftkv</groupId>
-        <artifactId>jepsen-lite-selftest</artifactId>
-        <version>${project.version}</version>
-      </dependency>
 
       <dependency>
         <groupId>com.google.code.gson</groupId>

@@ -33,6 +33,7 @@
     <dependency>
       <groupId>io.raftkv</groupId>
       <artifactId>jepsen-lite-selftest</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
