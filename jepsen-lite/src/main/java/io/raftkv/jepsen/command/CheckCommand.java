@@ -107,7 +107,8 @@ final class CheckCommand extends Subcommand {
         if (isSequential || OF_TRANSACTIONS.contains(model)) {
             for (String limit : List.of("--time-limit", "--max-memory")) {
                 if (command().getParseResult().hasMatchedOption(limit)) {
-                    throw badUsage(limit + " does not apply to --model " + model + ", whose search has a limit of its own");
+                    throw badUsage(
+                            limit + " does not apply to --model " + model + ", whose search has a limit of its own");
                 }
             }
             Checker checker = isSequential ? new SequentialChecker() : transactionChecker();

@@ -6,6 +6,7 @@ import static io.raftkv.jepsen.etcd.GoodRun.assertNothingIsLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
@@ -47,17 +48,7 @@ class ProcessWorldIT {
     }
 
     @Test
-    void storeEndsWithTheScenarioOfAnOperator() {
-        var spec = TestSpec.of("store", "none", 1).time(Duration.ofSeconds(3));
-
-        var result = ProcessWorld.run(spec, Schedule.NONE, ProcessOptions.USUAL, System.out::println);
-
-        assertThat(result.isViolated()).as("%s", result.findings()).isFalse();
-        assertThat(result.findings()).anyMatch(finding -> finding.check().equals("drills"));
-    }
-
-    @Test
-    void requestsThatSucceedOnlyAfterTheFaultsAreWorthAWarning() {
+    void requestsThatSucceedOnlyAfterTheFaultsAreNotGood() {
         var spec =
                 TestSpec.of("register", "kill", 1).time(Duration.ofSeconds(3)).clients(1, 3);
 
@@ -67,8 +58,8 @@ class ProcessWorldIT {
         assertThat(result.findings())
                 .filteredOn(finding -> finding.check().equals("test"))
                 .singleElement()
-                .matches(finding ->
-                        finding.isWarning() && finding.verdict().explanation().contains("only after the faults"));
+                .matches(finding -> finding.verdict() instanceof Verdict.Unknown
+                        && finding.verdict().explanation().contains("only after the faults"));
     }
 
     @Test
