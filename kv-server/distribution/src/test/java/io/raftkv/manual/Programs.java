@@ -53,10 +53,11 @@ final class Programs {
         addSubcommand("kvutl", create("server.kubernetes.StatefulSetCommand"));
         add("cluster", create("server.localcluster.ClusterCommand"));
         add("jepsen-lite", create("jepsen.command.JepsenLite"));
-        for (String name : List.of("List", "Run", "Init", "Explore", "Replay", "Shrink", "Check", "Lesson")) {
+        for (String name : List.of("List", "Run", "Init", "Explore", "Replay", "Shrink", "Check")) {
             addSubcommand("jepsen-lite", create("jepsen.command." + name + "Command"));
         }
         addSubcommand("jepsen-lite", create("jepsen.report.internal.ServeCommand"));
+        addSubcommand("jepsen-lite", create("jepsen.lesson.command.LessonCommand"));
         add("compare", create("benchmarks.compare.CompareMain"));
         add("failover", create("benchmarks.compare.failover.FailoverCommand"));
         add("growth", create("benchmarks.growth.GrowthCommand"));
