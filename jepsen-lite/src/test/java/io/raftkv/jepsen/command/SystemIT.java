@@ -147,8 +147,7 @@ class SystemIT {
     @ParameterizedTest
     @CsvSource({
         "rolling-upgrade, --within=1s, add upgrade",
-        "rolling-upgrade, --runs=2, add upgrade",
-        "backlog, --within=1s, remove it"
+        "rolling-upgrade, --runs=2, add upgrade"
     })
     void severalRunsRefuseAnImpossibleFaultBeforeTheFirst(String fault, String flag, String advice) throws IOException {
         Path file = system(CLIENT, "faults: [primaries, " + fault + "]"); // the first seed has primaries

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /** Collects what the transport logs, including its TLS files. */
 public final class LogRecorder extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftkv.raft");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftkv");
     private final Level levelBefore = logger.getLevel();
     private final List<String> lines = new CopyOnWriteArrayList<>();
 

@@ -65,7 +65,7 @@ public final class ExerciseCommand {
     /** How the user calls this command, and where raft-kv is. The script sets both. */
     private final String program = System.getProperty("raftkv.exercise.program", "exercise");
 
-    private final Path home = Path.of(System.getProperty("raftkv.home", ""));
+    private final Path home = Path.of(System.getProperty("raftkv.home", "")).normalize();
 
     @Option(
             names = "--dir",
