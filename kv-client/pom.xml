@@ -92,7 +92,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
         <executions>
           <execution>
             <!-- For the version printed by all programs. Without git, or outside of a clone, the commit is unknown. -->
