@@ -4,6 +4,7 @@ peers: ${name}=${address}:${port.raft}
 start: ./registers ${name} ${data} ${port.http} ${peers}
 ready: {logs: serving}
 leader: python3 ../http_client.py ${address} ${port} leader
+leader-only: true
 client: python3 ../http_client.py ${address} ${port}
 workload: lin-kv
 consistency: linearizable

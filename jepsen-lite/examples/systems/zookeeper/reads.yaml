@@ -11,10 +11,8 @@ files:
     admin.enableServer=false
     ${peers}
   myid: ${number}
-# After an early loss of power, ZooKeeper may find no snapshot, and refuse to start. trust.empty keeps that out of this test.
-# ZooKeeper means the flag only for upgrades, so do not copy it into production.
 start: >
-  java -XX:TieredStopAtLevel=1 -Dzookeeper.snapshot.trust.empty=true
+  java -XX:TieredStopAtLevel=1
   -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
   org.apache.zookeeper.server.quorum.QuorumPeerMain ${dir}/zoo.cfg
 ready: {command: 'python3 client.py ${address} ${port} status', prints: 'Mode: '}

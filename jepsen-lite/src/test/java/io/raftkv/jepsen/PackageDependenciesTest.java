@@ -66,7 +66,18 @@ class PackageDependenciesTest {
     static final ArchRule generalPackagesKnowNoParticularServer = noClasses()
             .that()
             .resideInAnyPackage(packages(
-                    "os", "net", "real", "system", "node", "run", "campaign", "shrink", "report", "nemesis", "process"))
+                    "os",
+                    "net",
+                    "real",
+                    "recovery",
+                    "system",
+                    "node",
+                    "run",
+                    "campaign",
+                    "shrink",
+                    "report",
+                    "nemesis",
+                    "process"))
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(packages("etcd", "sim"));

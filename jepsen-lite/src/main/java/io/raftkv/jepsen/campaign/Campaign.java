@@ -65,7 +65,6 @@ public final class Campaign {
     private final LongSupplier clock;
     private final long begun;
     private boolean isSearch;
-    private long lastSeed;
     private @Nullable RealRuns realRuns;
     private @Nullable SequenceTurns sequences;
     private volatile @Nullable Failure violation;
@@ -144,7 +143,6 @@ public final class Campaign {
     /** Runs a number of tests one after the other, until one is not good. */
     public Conclusion runEach(Worlds worlds, LongFunction<Plan> plans, int runs)
             throws IOException, InterruptedException {
-        lastSeed = options.firstSeed() + runs - 1;
         return run(
                 worlds,
                 plans,
@@ -236,8 +234,8 @@ public final class Campaign {
         }
         if ((isSearch || run.world().needsConfirmation()) && (run.result().isViolated() || hasHung(run))) {
             run = confirmed(worlds, run);
-        } else if (isKeptAsWarning(run)) {
-            report.keepWarning(run).ifPresent(this::note);
+        } else if (isSearch && run.isReal() && !run.result().isGood()) {
+            report.keepUndecided(run).ifPresent(this::note);
         }
         record(worlds, run);
         if (isSearch
@@ -267,16 +265,6 @@ public final class Campaign {
     /** A run of programs that is given up at the end of the search has not recovered either, but is no hang. */
     private boolean hasHung(FinishedRun run) {
         return !run.isSimulated() && (run.hasStuckServer() || (!run.hasRecovered() && (run.isReal() || !isOver())));
-    }
-
-    /** Outside a search, the last run gets the main report anyway. */
-    private boolean isKeptAsWarning(FinishedRun run) {
-        if (!run.result().isGood()) {
-            return isSearch && run.isReal();
-        }
-        return !run.warnings().isEmpty()
-                && (isSearch || run.result().spec().seed() != lastSeed)
-                && (run.isReal() || (!run.isSimulated() && !tally.hasManyWarnings()));
     }
 
     private FinishedRun confirmed(Worlds worlds, FinishedRun first) {
@@ -336,16 +324,11 @@ public final class Campaign {
         if (isPrinted(run)) {
             report.print(run, isSearch);
             nextLine = elapsed().plus(BETWEEN_LINES);
-        } else if (!run.isSimulated() && !tally.hasManyWarnings()) {
-            run.warnings()
-                    .forEach(warning ->
-                            report.err().println("seed " + result.spec().seed() + ": " + warning));
         }
         if (!isSearch || !run.isSimulated() || result.isViolated()) { // a search has thousands of simulated runs
             ci.add(result, run.seconds(), report.again(run.world()));
             run.availability()
                     .ifPresent(times -> ci.addNote("seed " + result.spec().seed() + ": " + times));
-            run.warnings().forEach(warning -> ci.addNote("seed " + result.spec().seed() + ": " + warning));
         }
         if (run.isReal() || result.isViolated()) {
             report.save(ci.unfinished());
@@ -418,10 +401,10 @@ public final class Campaign {
             report.out().println("the last run that showed too little was " + tally.lastDoubt());
         }
         if (tally.good() > 0 && tally.good() < FEW_RUNS) {
-            String warning = "little was tested: some bugs take " + FEW_RUNS
-                    + " runs or more to show; search for longer with --within, or on a less busy machine";
-            report.out().println(warning);
-            ci.addNote(warning);
+            String limit = "not tested: bugs that take " + FEW_RUNS + " runs or more to show, because the time allowed "
+                    + tally.good() + "; --within sets it";
+            report.out().println(limit);
+            ci.addNote(limit);
         }
     }
 }

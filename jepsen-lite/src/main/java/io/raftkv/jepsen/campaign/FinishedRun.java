@@ -4,29 +4,26 @@ import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.node.internal.NodeWorkloads;
+import io.raftkv.jepsen.recovery.Recovery;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.Runner;
-import io.raftkv.raft.sim.Fault;
-import io.raftkv.raft.sim.Target;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** A run with its world, which still has its logs, and with the real time that it took. */
 record FinishedRun(World world, TestResult result, double seconds) {
 
-    /** The check that something was tested, and the one that the servers serve again after the faults. */
+    /** The check that something was tested. */
     static final String TEST = "test";
 
-    private static final String RECOVERY = "recovery";
-
     /** These checks cannot decide if some server has stopped answering. */
-    private static final Set<String> OF_LIVENESS = Set.of(RECOVERY, "same state", "answers");
+    private static final Set<String> OF_LIVENESS = Set.of(Recovery.CHECK, "same state", "answers");
 
     /** These checks look for every acknowledged write at the end. */
     private static final Set<String> READING_BACK = Set.of(DurabilityChecker.NAME, "set", "eventual set", "counter");
@@ -98,12 +95,7 @@ record FinishedRun(World world, TestResult result, double seconds) {
     boolean hasSurvivedPowerLoss() {
         return wasChecked()
                 && result.findings().stream().anyMatch(finding -> READING_BACK.contains(finding.check()))
-                && result.schedule().steps().stream()
-                        .anyMatch(step -> step.fault() instanceof Fault.PowerLoss(var target)
-                                // After the loss of one replica, the others can hide a missing fsync.
-                                && (target.equals(Target.Group.ALL)
-                                        || result.spec().nodes() == 1)
-                                && tookEffect(step.nemesis()));
+                && Examination.hadPowerLoss(result.spec(), result.schedule(), this::tookEffect);
     }
 
     /** The times after which a system that has kept its claim took writes again; empty for all other runs. */
@@ -116,24 +108,20 @@ record FinishedRun(World world, TestResult result, double seconds) {
                 .findFirst();
     }
 
+    /** Whether a server has ended in a way that may be a crash. Later runs in which it does not prove nothing about that. */
+    boolean hasDoubtfulExit() {
+        return doubts().stream()
+                .anyMatch(
+                        finding -> finding.check().equals("processes") && finding.verdict() instanceof Verdict.Unknown);
+    }
+
     boolean hasStuckServer() {
         return doubts().stream().anyMatch(finding -> OF_LIVENESS.contains(finding.check()));
     }
 
     boolean hasRecovered() {
         return result.findings().stream()
-                .anyMatch(finding -> finding.check().equals(RECOVERY) && finding.verdict() instanceof Verdict.Valid);
-    }
-
-    /** What is strange about the run, but does not change its verdict. */
-    List<String> warnings() {
-        return Stream.concat(
-                        result.findings().stream()
-                                .filter(Finding::isWarning)
-                                .map(finding -> finding.verdict().explanation()),
-                        world instanceof ReplayableWorld replayable
-                                ? replayable.notes().stream().filter(note -> note.startsWith("note: "))
-                                : Stream.empty())
-                .toList();
+                .anyMatch(finding ->
+                        finding.check().equals(Recovery.CHECK) && finding.verdict() instanceof Verdict.Valid);
     }
 }

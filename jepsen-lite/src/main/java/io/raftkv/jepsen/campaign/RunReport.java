@@ -59,7 +59,7 @@ public record RunReport(
     /** For the crashes and hangs of a search that are no proven violation. */
     public static final String UNCONFIRMED = "unconfirmed";
 
-    /** For other runs that have a warning or no verdict. */
+    /** For the other real runs of a search that have no verdict. */
     public static final String WARNINGS = "warnings";
 
     /** For the output of a run that could not be finished, and so has no report. */
@@ -110,7 +110,6 @@ public record RunReport(
         if (run.world() instanceof RealRun real) {
             out.println("  " + real.faultSummary());
             run.availability().ifPresent(times -> out.println("  " + times));
-            run.warnings().forEach(warning -> out.println("  " + warning));
         }
         if (isOfSearch && !run.result().isViolated()) {
             // Indented, because a line that begins with "unknown:" would look like the verdict of the search.
@@ -166,8 +165,8 @@ public record RunReport(
         return keep(run, UNCONFIRMED) + ": " + run.reason();
     }
 
-    /** The same for a run with a warning or without a verdict, but only if a directory was given. */
-    Optional<String> keepWarning(FinishedRun run) {
+    /** The same for a run without a verdict, but only if a directory was given. */
+    Optional<String> keepUndecided(FinishedRun run) {
         return directory == null ? Optional.empty() : Optional.of(keep(run, WARNINGS));
     }
 
@@ -222,7 +221,9 @@ public record RunReport(
             var traces = new ServerTraces(directory.resolve(LOGS));
             RunTrace runTrace = world instanceof ReplayableWorld replayable
                     ? replayable.runTrace()
-                    : world instanceof RunTrace own && !own.logs().isEmpty() ? own : traces;
+                    : world instanceof RunTrace own && !own.logs().isEmpty()
+                            ? own
+                            : run.hasProcesses() ? traces : RunTrace.NONE;
             var saved = SavedRun.of(world.name(), world.plan(), result);
             Map<String, String> facts =
                     world instanceof RealRun real ? Reproduction.write(real, processFlags, directory) : Map.of();

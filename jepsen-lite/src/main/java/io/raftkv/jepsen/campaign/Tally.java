@@ -19,7 +19,6 @@ final class Tally {
     private int sequences;
     private int good;
     private int checked;
-    private int warned;
     private long operations;
     private String lastDoubt = "";
 
@@ -42,8 +41,10 @@ final class Tally {
         lacksPowerLoss = lacksPowerLoss && !run.isSimulated() && !run.hasSurvivedPowerLoss();
         good += run.result().isGood() ? 1 : 0;
         checked += run.wasChecked() ? 1 : 0;
-        warned += run.warnings().isEmpty() ? 0 : 1;
         operations += run.result().history().operations().size();
+        if (run.hasDoubtfulExit()) {
+            incidents.add("seed " + run.result().spec().seed() + ": " + run.reasonOfIncident());
+        }
         if (!run.result().isGood()) {
             lastDoubt = "seed " + run.result().spec().seed() + ": " + run.reason();
         }
@@ -56,11 +57,6 @@ final class Tally {
 
     synchronized boolean hasTooManyIncidents() {
         return incidents.size() >= MAX_INCIDENTS;
-    }
-
-    /** A search of programs has thousands of runs, so it keeps only the first ones with a warning. */
-    synchronized boolean hasManyWarnings() {
-        return warned >= MAX_INCIDENTS;
     }
 
     synchronized int good() {
@@ -96,7 +92,6 @@ final class Tally {
                 + (incidents.isEmpty()
                         ? ""
                         : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())
-                + (warned == 0 ? "" : "; " + warned + " with warnings")
                 + caveats().stream().map(caveat -> "; " + caveat).collect(Collectors.joining())
                 + (failed.isEmpty() ? "" : "; these never took effect in a run that could be checked: " + failed)
                 + (untried.isEmpty() ? "" : "; left untried: " + untried)

@@ -25,6 +25,7 @@ final class NodeFlags {
     /** The flags that mean nothing without a program. */
     static final List<String> NEED_A_PROGRAM = List.of(
             "--in-memory",
+            "--leader-only",
             "--first-node",
             "--latency",
             "--latency-dist",
@@ -49,6 +50,9 @@ final class NodeFlags {
 
     @Option(names = "--in-memory", description = "the program keeps no files, so a search does not kill it")
     private boolean isInMemory;
+
+    @Option(names = "--leader-only", description = "only the program's leader answers, so the other nodes need not")
+    private boolean isLeaderOnly;
 
     @Option(
             names = "--first-node",
@@ -145,6 +149,7 @@ final class NodeFlags {
         return new NodeProgram(
                 words,
                 isInMemory,
+                isLeaderOnly,
                 firstNode != null ? firstNode : test.firstNamedNode().orElse(isOfMaelstrom ? 0 : 1),
                 new Latency(
                         meanLatency(latency),

@@ -3,9 +3,7 @@ package io.raftkv.jepsen.etcd;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.client.internal.Commit;
-import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Moment;
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -29,13 +27,14 @@ import io.raftkv.jepsen.real.RunTimer;
 import io.raftkv.jepsen.real.ServerProcesses;
 import io.raftkv.jepsen.real.Target;
 import io.raftkv.jepsen.real.TargetFaults;
+import io.raftkv.jepsen.recovery.Recovery;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.internal.ClientProcess;
 import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Narration;
 import io.raftkv.jepsen.run.internal.Recorder;
-import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workload;
 import io.raftkv.jepsen.workload.Workloads;
@@ -54,12 +53,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Servers with etcd's flags and API. */
 public final class EtcdTarget implements Target {
@@ -67,11 +64,7 @@ public final class EtcdTarget implements Target {
     /** The most servers that can join in addition to those at the start. */
     private static final int JOINING_MEMBERS = 2;
 
-    /** Few random compare-and-swaps succeed, even without faults. */
-    private static final int QUIET_ROUNDS = 30;
-
-    private static final int OPERATIONS_PER_QUIET_ROUND = 10;
-
+    private final RunContext run;
     private final TestSpec spec;
     private final Schedule schedule;
     private final Consumer<String> progress;
@@ -80,7 +73,7 @@ public final class EtcdTarget implements Target {
     private final List<ServerLocation> places;
     private final ProcessNetwork network;
     private final EtcdServers servers;
-    private final EtcdRecovery recovery;
+    private final EtcdMembers members;
     private final List<StatusProbe> probes;
     private final MomentPoller moments;
     private final RunTimer timer;
@@ -105,6 +98,7 @@ public final class EtcdTarget implements Target {
             ProcessOptions options,
             boolean onlyLogsOfViolation,
             Function<EtcdServers, Optional<Finding>> lastCheck) {
+        this.run = run;
         this.spec = run.plan().spec();
         this.schedule = run.plan().schedule();
         this.progress = run.progress();
@@ -134,7 +128,7 @@ public final class EtcdTarget implements Target {
         temp.atEnd(service::endBadClients);
         this.faults =
                 new EtcdFaults(servers, disks, new MembershipFaults(servers, network, options.program()), service);
-        this.recovery = new EtcdRecovery(servers, Poll.LIMIT.plus(run.retransmissionDelay()));
+        this.members = new EtcdMembers(servers);
         this.probes = places.stream()
                 .map(place -> new StatusProbe(network.testerAddress(place), http))
                 .toList();
@@ -191,13 +185,12 @@ public final class EtcdTarget implements Target {
                                 + spec.workload() + " enables authentication");
             }
         }
-        timer.reset();
         if (servers.areOurs()) {
             progress.accept("starting " + servers.ids().size() + " servers");
             servers.startInitialMembers();
         }
         progress.accept("waiting for a leader, " + Poll.LIMIT.toSeconds() + " s at most unless the servers are busy");
-        Verdict start = recovery.awaitFirstLeader(progress);
+        Verdict start = members.awaitFirstLeader(progress);
         if (!(start instanceof Verdict.Valid) && !servers.areOurs()) {
             throw new HarnessException(start.explanation());
         }
@@ -205,7 +198,7 @@ public final class EtcdTarget implements Target {
         if (start instanceof Verdict.Valid) {
             servers.requireEmptyStore();
             if (servers.program() instanceof Program.RaftKv) {
-                recovery.warmUp();
+                members.warmUp();
             }
             version = servers.program() instanceof Program.RaftKv
                     ? "raft-kv, commit " + Commit.id()
@@ -214,6 +207,7 @@ public final class EtcdTarget implements Target {
                             .distinct()
                             .collect(Collectors.joining(", "));
         }
+        timer.reset(); // the start-up is no outage
         return start;
     }
 
@@ -245,19 +239,17 @@ public final class EtcdTarget implements Target {
 
     @Override
     public void checkRecovery(List<Finding> findings) {
+        var reader = connect(
+                spec.clients(),
+                new ClientProcess(recorder, spec.clients(), Operations.processesPerRound(spec.clients())),
+                new SplittableRandom(spec.seed()),
+                servers.ids().stream().map(servers::place).toList()); // removed servers do not count
+        var probe = new EtcdProbe(run, members, workload, reader);
         progress.accept("everything is healed; waiting until all members agree, "
-                + recovery.limit().toSeconds() + " s at most");
-        Verdict verdict = recovery.awaitAgreement();
-        verdict = verdict instanceof Verdict.Valid ? afterFinalReads(verdict) : verdict;
-        findings.add(new Finding("recovery", verdict));
-        if (verdict instanceof Verdict.Valid) {
-            var members =
-                    servers.ids().stream().map(id -> servers.place(id).name()).toList();
-            workload.data()
-                    .ifPresent(
-                            data -> findings.add(Examination.checked(new DurabilityChecker(data, members), history())));
-        }
-        findings.add(new Finding("same state", recovery.sameState()));
+                + probe.limits().limit().toSeconds() + " s at most");
+        findings.add(new Finding(Recovery.CHECK, new Recovery(probe).check()));
+        probe.durability().ifPresent(findings::add);
+        findings.add(new Finding("same state", members.sameState()));
         if (findings.stream().allMatch(finding -> finding.verdict() instanceof Verdict.Valid)) {
             lastCheck.apply(servers).ifPresent(last -> {
                 findings.removeIf(finding -> finding.check().equals(last.check()));
@@ -308,48 +300,6 @@ public final class EtcdTarget implements Target {
     public void beforeTearDown(List<Finding> findings) {
         keepsLogs.compareAndSet(
                 false, findings.stream().anyMatch(finding -> finding.verdict() instanceof Verdict.Invalid));
-    }
-
-    private Verdict afterFinalReads(Verdict recovered) {
-        // Removed servers do not count.
-        var reader = connect(
-                spec.clients(),
-                new ClientProcess(recorder, spec.clients(), Operations.processesPerRound(spec.clients())),
-                new SplittableRandom(spec.seed()),
-                servers.ids().stream().map(servers::place).toList());
-        retryUnsuccessfulOperations(reader);
-        for (Attempt read : workload.finalReads()) {
-            if (!recovery.await(() -> reader.attempt(read) == EventType.OK)) {
-                return unanswered(read);
-            }
-        }
-        for (Attempt read : workload.readBack()) {
-            if (!IntStream.range(0, servers.ids().size())
-                    .allMatch(server -> recovery.await(() -> reader.attempt(read, server) == EventType.OK))) {
-                return unanswered(read);
-            }
-        }
-        Verdict service = recovery.everyMemberServes();
-        return service instanceof Verdict.Valid ? recovered : service;
-    }
-
-    /** After the faults, retries each type of operation that never succeeded: on a busy machine, every write may have timed out. */
-    private void retryUnsuccessfulOperations(EtcdClient client) {
-        BooleanSupplier isUnlucky = () ->
-                workload.data().isPresent() && !(NodeWorkloads.everyKindServed(history()) instanceof Verdict.Valid);
-        for (int round = 0; round < QUIET_ROUNDS && isUnlucky.getAsBoolean(); round++) {
-            if (round == 0) {
-                progress.accept("some type of request has not succeeded yet; trying it without faults");
-            }
-            for (int i = 0; i < OPERATIONS_PER_QUIET_ROUND; i++) {
-                client.performNext();
-            }
-        }
-    }
-
-    private Verdict unanswered(Attempt read) {
-        return new Verdict.Invalid("a final " + read.function() + " did not succeed within " + Poll.LIMIT.toSeconds()
-                + " s, with every server running" + Examination.lastError(history()));
     }
 
     @Override

@@ -207,7 +207,7 @@ public final class SimulatedTest {
         if (thrown != null) {
             findings.add(
                     broken != null
-                            ? SimulatedRun.findingOf(broken)
+                            ? run().findingOf(broken)
                             : new Finding(
                                     "the test",
                                     new Verdict.Invalid(
@@ -241,7 +241,7 @@ public final class SimulatedTest {
     }
 
     private static List<Finding> afterwards(SimulatedRun<?> started) {
-        return SimulatedRun.findings(found -> {
+        return started.findings(found -> {
             found.add(new Finding("recovery", started.recover()));
             found.add(new Finding("same state", started.sameState()));
         });

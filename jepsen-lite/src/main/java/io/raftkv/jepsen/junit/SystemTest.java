@@ -100,9 +100,6 @@ public final class SystemTest {
         TestResult result = ControlRun.confirm(
                 world, Runner.run(world), control -> Runner.run(worlds.open(control, LOG::info)), LOG::info);
         if (result.isGood()) {
-            result.findings().stream()
-                    .filter(finding -> finding.check().equals(SystemWorld.ANSWERS) || finding.isWarning())
-                    .forEach(finding -> LOG.warn("{}", finding.verdict().explanation()));
             return result;
         }
         String findings = result.findings().stream()

@@ -21,14 +21,13 @@ import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +51,7 @@ final class Clients {
     private final NodeWorkload workload;
     private final EventQueue events;
     private final NodeNetwork network;
+    private final Recorder recorder;
     private final long timeoutNanos;
     private final List<Client> working = new ArrayList<>();
     private final List<Client> readers = new ArrayList<>();
@@ -63,7 +63,11 @@ final class Clients {
     private final Map<String, String> firstStrays = new TreeMap<>();
 
     private final Map<String, Integer> strays = new HashMap<>();
-    private final Set<Node> haveServed = new HashSet<>();
+
+    /** For each working client, its first turn that is not planned yet. */
+    private final Map<Integer, Long> nextTurns = new HashMap<>();
+
+    private long endNanos;
     private long turnsTaken;
 
     Clients(
@@ -77,6 +81,7 @@ final class Clients {
         this.workload = workload;
         this.events = events;
         this.network = network;
+        this.recorder = recorder;
         var latency = requireNonNull(plan.spec().program()).latency().mean();
         this.timeoutNanos = workload.timeout().plus(latency.multipliedBy(10)).toNanos();
         int clients = plan.spec().clients();
@@ -90,10 +95,11 @@ final class Clients {
         }
     }
 
-    /** Plans the turns of all clients. */
-    void start() {
+    /** Plans the turns of all clients up to a time. Called again at that time, it lets them go on. */
+    void workUntil(long nanos) {
+        endNanos = nanos;
         for (int client = 0; client < working.size(); client++) {
-            planTurn(client, 0);
+            planTurn(client, nextTurns.getOrDefault(client, 0L));
         }
     }
 
@@ -102,7 +108,8 @@ final class Clients {
         long interval = 1_000_000_000L * spec.clients() / spec.rate();
         var random = new SplittableRandom(spec.seed() * 1_000_000_007L + turn * 1_009 + number).split();
         long at = turn * interval + random.nextLong(interval);
-        if (at >= spec.time().toNanos()) {
+        if (at >= endNanos) {
+            nextTurns.put(number, turn);
             return;
         }
         double share = requireNonNull(spec.program()).rateShare();
@@ -137,26 +144,27 @@ final class Clients {
     }
 
     /**
-     * Sends a write to each of some nodes, and runs {@code onSuccess} for each that succeeds. These writes are not in the history of
-     * the run, so they must come after the last read.
+     * Sends a node a write, and runs {@code onSuccess} if it succeeds.
      *
-     * @param aside records them instead
+     * @param aside records it in place of the run's history, so it must come after the last read
      */
-    void writeFinally(List<Node> nodes, Recorder aside, Runnable onSuccess) {
-        var random = new SplittableRandom(plan.spec().seed() + turnsTaken);
-        for (Client reader : readers) {
-            if (nodes.contains(reader.node)) {
-                var writer = new Client(reader.node, new ClientProcess(aside, reader.process.number(), 1));
-                ask(writer, workload.anyWrite(() -> new NodeWorkload.Turn(0, turnsTaken++, random)), 1, onSuccess);
-            }
-        }
+    void writeFinally(Node node, Recorder aside, Runnable onSuccess) {
+        ask(readerOf(node, aside), workload.anyWrite(lastTurns()), 1, onSuccess);
     }
 
     /** Sends a node the workload's {@linkplain NodeWorkload#demonstration demonstration} of a kind of request. */
-    void demonstrate(String kind, Node node) {
+    void demonstrate(String kind, Node node, Recorder into, Runnable onSuccess) {
+        askAll(readerOf(node, into), workload.demonstration(kind, lastTurns()).iterator(), 1, onSuccess);
+    }
+
+    private Client readerOf(Node node, Recorder into) {
+        Client reader = readers.get((int) node.id() - 1);
+        return into.equals(recorder) ? reader : new Client(node, new ClientProcess(into, reader.process.number(), 1));
+    }
+
+    private Supplier<NodeWorkload.Turn> lastTurns() {
         var random = new SplittableRandom(plan.spec().seed() + turnsTaken);
-        var requests = workload.demonstration(kind, () -> new NodeWorkload.Turn(0, turnsTaken++, random));
-        askAll(readers.get((int) node.id() - 1), requests.iterator(), 1, () -> {});
+        return () -> new NodeWorkload.Turn(0, turnsTaken++, random);
     }
 
     /** Sends one request after another, and runs {@code then} if all have succeeded. */
@@ -222,9 +230,6 @@ final class Clients {
 
     private void accept(Sent sent, Body answer) {
         var reply = sent.request().replyOf(answer);
-        if (reply.answer() != null) {
-            haveServed.add(sent.client().node());
-        }
         finish(sent, reply.answer(), reply.failure());
     }
 
@@ -259,11 +264,6 @@ final class Clients {
         var end = operation.completion();
         return end != null
                 && (end.type() == EventType.OK || String.valueOf(end.error()).matches("error 2[012](:.*)?"));
-    }
-
-    /** Whether any request to this node has succeeded. */
-    boolean hasServed(Node node) {
-        return haveServed.contains(node);
     }
 
     boolean areIdle() {

@@ -91,7 +91,10 @@ final class NodeFiles implements AutoCloseable {
             if (length > 0) {
                 try (var file = Files.newInputStream(log(node))) {
                     file.skipNBytes(Math.max(0, length - KEPT_BYTES));
-                    logs.put(node.name(), new String(file.readNBytes(KEPT_BYTES), StandardCharsets.UTF_8));
+                    String mark = length > KEPT_BYTES
+                            ? "[the tester has left out the first " + (length - KEPT_BYTES) + " bytes]\n"
+                            : "";
+                    logs.put(node.name(), mark + new String(file.readNBytes(KEPT_BYTES), StandardCharsets.UTF_8));
                 } catch (IOException e) {
                     logs.put(node.name(), "the log cannot be read: " + e);
                 }

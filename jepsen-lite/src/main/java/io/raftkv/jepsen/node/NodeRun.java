@@ -9,19 +9,23 @@ import io.raftkv.jepsen.node.internal.EventQueue;
 import io.raftkv.jepsen.node.internal.Node;
 import io.raftkv.jepsen.node.internal.NodeFaults;
 import io.raftkv.jepsen.node.internal.NodeMessage;
+import io.raftkv.jepsen.node.internal.NodeRequest;
 import io.raftkv.jepsen.node.internal.NodeWorkload;
 import io.raftkv.jepsen.node.internal.NodeWorkloads;
 import io.raftkv.jepsen.node.internal.ProtocolViolation;
 import io.raftkv.jepsen.node.internal.RequestKinds;
+import io.raftkv.jepsen.recovery.Recovery;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.Recorder;
+import io.raftkv.jepsen.run.internal.Rounds;
 import io.raftkv.raft.sim.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,16 +154,33 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     public void runClientsAndFaults() {
         faults.restart(nodes);
         events.ignorePause();
+        runRound(1);
+        // A shrunk run may lack writes on purpose.
+        boolean isRepeatable = plan.operations() instanceof Operations.All && Rounds.canRepeat(plan.schedule());
+        for (int round = 2; round <= Rounds.MAX && isRepeatable && !hasEndangeredWrites(); round++) {
+            runRound(round);
+        }
+    }
+
+    private void runRound(int round) {
+        long length = plan.spec().time().toNanos();
         for (Step step : plan.schedule().steps()) {
-            events.at(step.at().toNanos(), () -> {
+            events.at((round - 1) * length + step.at().toNanos(), () -> {
                 recorder.fault(step);
                 faults.inject(step);
+                faults.effectOf(step).ifPresent(recorder::describeFault);
                 events.ignorePause();
             });
         }
-        clients.start();
-        keepWatch();
-        runUntil(events.hasPassed(plan.spec().time().toNanos()));
+        clients.workUntil(round * length);
+        if (round == 1) {
+            keepWatch();
+        }
+        runUntil(events.hasPassed(round * length - events.now()));
+    }
+
+    private boolean hasEndangeredWrites() {
+        return plan.schedule().steps().isEmpty() || NodeRequest.hasWrittenIfAsked(Rounds.untilFaultsEnded(history()));
     }
 
     private void keepWatch() {
@@ -190,16 +211,23 @@ final class NodeRun implements ReplayableWorld, Node.Context {
 
     @Override
     public void checkRecovery(List<Finding> findings) {
-        var recovery =
-                new NodeRecovery(plan, workload, nodes, clients, events, this::runUntil, this::history, this::checked);
-        NodeRecovery.Reads reads = recovery.ofReads();
-        reads.data().finding(recovery.limit()).ifPresent(findings::add);
-        withLimit = verdict -> reads.data().withLimit(verdict, recovery.limit());
-        if (reads.data().isGood()) {
-            recovery.retryUnsuccessfulOperations(reads.answered());
+        messagesOfOperations = -1;
+        var recovery = new Recovery(new NodeProbe(
+                program,
+                workload,
+                nodes,
+                clients,
+                events,
+                this::runUntil,
+                recorder,
+                this::checked,
+                () -> messagesOfOperations = network.betweenServers()));
+        Verdict verdict = recovery.check();
+        recovery.durability().ifPresent(findings::add);
+        withLimit = recovery::withLimit;
+        if (messagesOfOperations < 0) {
+            messagesOfOperations = network.betweenServers();
         }
-        messagesOfOperations = network.betweenServers();
-        Verdict verdict = recovery.ofWrites(reads.verdict());
         nodes.forEach(Node::listen);
         findings.add(new Finding("recovery", unlessTesterWasSlow(verdict)));
     }
@@ -250,8 +278,17 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                         "the nodes sent each other %d messages, %.1f for each operation",
                         messagesOfOperations,
                         (double) messagesOfOperations / operations))));
-        findings.addFirst(new Finding(
-                "test", Examination.both(tested, new RequestKinds(history, workload.requiredKinds()).verdict())));
+        Verdict served = Examination.both(tested, new RequestKinds(history, workload.requiredKinds()).verdict());
+        if (!hasEndangeredWrites()) {
+            served = Examination.both(served, Rounds.NOTHING_ENDANGERED);
+        }
+        if (nodes.size() > 1 && workload.isReplicated() && !network.hasSharedAnything()) {
+            served = Examination.both(
+                    served,
+                    new Verdict.Unknown("nothing was replicated: the nodes sent no message to each other or to a"
+                            + " service; test a program without replication with --nodes 1"));
+        }
+        findings.addFirst(new Finding("test", served));
         if (program.availability() > 0) {
             findings.add(new Finding("availability", unlessTesterWasSlow(availability(history))));
         }
@@ -291,16 +328,6 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         var notes = new ArrayList<>(clients.strays());
         if (wasSlow()) {
             notes.add(slowness());
-        }
-        if (nodes.size() > 1 && workload.isReplicated() && !network.hasSharedAnything()) {
-            notes.add("nothing was replicated: the nodes sent no message to each other or to a service");
-        }
-        var useless = nodes.stream()
-                .filter(node -> !clients.hasServed(node))
-                .map(Node::name)
-                .toList();
-        if (!useless.isEmpty() && useless.size() < nodes.size()) { // otherwise, a finding says so
-            notes.add(String.join(", ", useless) + " never answered a client with success");
         }
         notes.replaceAll(note -> "note: " + note);
         notes.add("timing: " + whyHistoriesDiffer());

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The latest lines that some processes have printed, each with the time at which the tester has read it. Thread-safe. */
@@ -24,6 +25,7 @@ public final class TimedLog {
     private final Deque<Line> lines = new ArrayDeque<>();
     private final UnaryOperator<String> hideSecrets;
     private long characters;
+    private long dropped;
 
     /** A log that keeps each line as {@code hideSecrets} returns it. Listeners get the original line. */
     public TimedLog(UnaryOperator<String> hideSecrets) {
@@ -70,6 +72,7 @@ public final class TimedLog {
         characters += plain.length() + 50;
         while (characters > MAX_CHARACTERS) {
             characters -= lines.remove().text().length() + 50;
+            dropped++;
         }
     }
 
@@ -82,9 +85,12 @@ public final class TimedLog {
                 .collect(Collectors.joining());
     }
 
-    /** All lines, each after its seconds since {@code zeroNanos}, as {@code LogTimeline} reads them. */
+    /** All lines, each after its seconds since {@code zeroNanos}, as {@code LogTimeline} reads them. The first says how many are missing. */
     public synchronized String text(long zeroNanos) {
-        return lines.stream()
+        Stream<Line> mark = lines.stream()
+                .limit(dropped == 0 ? 0 : 1)
+                .map(first -> new Line(first.nanos(), "[the tester has left out " + dropped + " earlier lines]"));
+        return Stream.concat(mark, lines.stream())
                 .map(line -> String.format(Locale.ROOT, "%9.3f s  %s\n", (line.nanos() - zeroNanos) / 1e9, line.text()))
                 .collect(Collectors.joining());
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -162,6 +163,10 @@ public final class ProcessNemesis {
                         .filter(reading -> !reading.isEmpty())
                         .toList()
                 : List.of();
+    }
+
+    Optional<String> effectOf(Step step) {
+        return active.effectOf(step);
     }
 
     Set<Link> cutLinks() {

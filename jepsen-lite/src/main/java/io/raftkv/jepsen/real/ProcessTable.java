@@ -5,7 +5,6 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.os.SharedMemory;
 import io.raftkv.jepsen.os.TestedProcess;
 import io.raftkv.jepsen.process.internal.ProcessTrial;
-import io.raftkv.jepsen.run.TestResult.Finding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -28,6 +27,9 @@ public final class ProcessTable implements AutoCloseable {
         Optional<String> crashOf(long id, int exitCode);
     }
 
+    /** A server has ended by itself, at a value of {@link System#nanoTime}. */
+    record Crash(long id, long nanos) {}
+
     /** A server that cannot start crashes at each attempt. */
     private static final int MAX_SHOWN = 3;
 
@@ -38,7 +40,10 @@ public final class ProcessTable implements AutoCloseable {
     private final Set<Long> paused = ConcurrentHashMap.newKeySet();
     private final Set<Long> stopping = new HashSet<>();
     private final List<String> crashes = new ArrayList<>();
-    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> doubts = new LinkedHashSet<>();
+    private final Set<String> allowedExits = new LinkedHashSet<>();
+    private final Map<TestedProcess, Long> exitTimes = new ConcurrentHashMap<>();
+    private Optional<Crash> firstCrash = Optional.empty();
     private final SharedMemory sharedMemory = new SharedMemory();
     private final Set<String> kinds = new HashSet<>();
     private boolean isClosed;
@@ -51,6 +56,7 @@ public final class ProcessTable implements AutoCloseable {
     public synchronized void start(long id, Supplier<TestedProcess> launch) {
         if (!isClosed) {
             TestedProcess process = launch.get();
+            var unused = process.process().onExit().thenRun(() -> exitTimes.put(process, System.nanoTime()));
             running.computeIfAbsent(id, none -> new CopyOnWriteArrayList<>()).add(process);
         }
     }
@@ -97,9 +103,14 @@ public final class ProcessTable implements AutoCloseable {
         kinds.add(CRASHED);
     }
 
-    /** Records an end that is no violation, but that the tester did not ask for, or had to force. */
-    public synchronized void addWarning(String text) {
-        warnings.add(text);
+    /** Records an end that may or may not be a bug of the server, so that the run cannot be good. */
+    public synchronized void addDoubt(String text) {
+        doubts.add(text);
+    }
+
+    /** Records an exit that a fault has provoked and allows. */
+    public synchronized void addAllowedExit(String text) {
+        allowedExits.add(text);
     }
 
     /** Returns whether the server was running. */
@@ -140,15 +151,21 @@ public final class ProcessTable implements AutoCloseable {
 
     /** A violation if any server has crashed. */
     synchronized Verdict verdict() {
-        return crashes().isEmpty()
-                ? (warnings.isEmpty()
-                        ? new Verdict.Valid("no server ended by itself")
-                        : Finding.warning(String.join("; ", warnings)))
-                : new Verdict.Invalid(
-                        crashes.stream().distinct().limit(MAX_SHOWN).collect(Collectors.joining("\n"))
-                                + (crashes.size() > 1 ? "\n" + crashes.size() + " crashes in all" : ""),
-                        kinds.contains(CRASHED) ? Set.of(CRASHED) : kinds,
-                        List.of());
+        if (!crashes().isEmpty()) {
+            return new Verdict.Invalid(
+                    crashes.stream().distinct().limit(MAX_SHOWN).collect(Collectors.joining("\n"))
+                            + (crashes.size() > 1 ? "\n" + crashes.size() + " crashes in all" : ""),
+                    kinds.contains(CRASHED) ? Set.of(CRASHED) : kinds,
+                    List.of());
+        } else if (!doubts.isEmpty()) {
+            return new Verdict.Unknown(String.join("; ", doubts));
+        }
+        return new Verdict.Valid(
+                allowedExits.isEmpty() ? "no server ended by itself" : String.join("; ", allowedExits));
+    }
+
+    synchronized Optional<Crash> firstCrash() {
+        return firstCrash;
     }
 
     private void recordExits() {
@@ -162,6 +179,8 @@ public final class ProcessTable implements AutoCloseable {
         stop(id);
         exitRule.crashOf(id, ended.exitCode()).ifPresent(crash -> {
             crashes.add(crash);
+            firstCrash =
+                    firstCrash.or(() -> Optional.of(new Crash(id, exitTimes.getOrDefault(ended, System.nanoTime()))));
             kinds.add(ended.wasKilled() ? ProcessTrial.KILLED : CRASHED);
         });
     }

@@ -20,6 +20,7 @@ import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.run.internal.ClientProcess;
 import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.Recorder;
+import io.raftkv.jepsen.run.internal.Rounds;
 import io.raftkv.raft.sim.Fault;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,31 +37,6 @@ import java.util.stream.Collectors;
 public final class RealRun implements World, RunTrace {
 
     private static final int MAX_NAMED = 4;
-
-    /** How often the schedule runs at most, while its faults have had no writes to endanger. */
-    private static final int MAX_ROUNDS = 5;
-
-    /** Faults that leave the members and their disks as they were, so that the same schedule fits again. */
-    private static final Set<Class<?>> REPEATABLE = Set.of(
-            Fault.Kill.class,
-            Fault.Restart.class,
-            Fault.Pause.class,
-            Fault.Resume.class,
-            Fault.PowerLoss.class,
-            Fault.Partition.class,
-            Fault.Flapping.class,
-            Fault.Links.class,
-            Fault.OneLink.class,
-            Fault.HealNetwork.class,
-            Fault.ClientLinks.class,
-            Fault.HealClients.class,
-            Fault.ClockDrift.class,
-            Fault.ClockJump.class,
-            Fault.ClockFreeze.class,
-            Fault.ClockStrobe.class,
-            Fault.HealClock.class,
-            Fault.TransferLeadership.class,
-            Fault.Compact.class);
 
     private final Plan plan;
     private final RunContext context;
@@ -156,12 +131,11 @@ public final class RealRun implements World, RunTrace {
             threads.repeat(spec.rate() / (double) spec.clients(), random, target.client(number, process, random));
         }
         letTimePass();
-        boolean isRepeatable = plan.schedule().steps().stream()
-                .allMatch(step -> REPEATABLE.contains(step.fault().getClass()));
-        for (int round = 2; round <= MAX_ROUNDS && isRepeatable && !hasEndangeredWrites(); round++) {
+        boolean isRepeatable = Rounds.canRepeat(plan.schedule());
+        for (int round = 2; round <= Rounds.MAX && isRepeatable && !hasEndangeredWrites(); round++) {
             context.progress()
                     .accept("too few writes have succeeded under the faults; round " + round + " of at most "
-                            + MAX_ROUNDS + " follows");
+                            + Rounds.MAX + " follows");
             startSchedule();
             letTimePass();
         }
@@ -169,8 +143,7 @@ public final class RealRun implements World, RunTrace {
 
     private boolean hasEndangeredWrites() {
         return plan.schedule().steps().isEmpty()
-                || target.hasWrites(
-                        Examination.untilFaultsEnded(context.recorder().history()));
+                || target.hasWrites(Rounds.untilFaultsEnded(context.recorder().history()));
     }
 
     private void startSchedule() {
@@ -193,6 +166,7 @@ public final class RealRun implements World, RunTrace {
             effects.count(step, onHit -> {
                 context.recorder().fault(step);
                 nemesis.inject(step, onHit);
+                nemesis.effectOf(step).ifPresent(context.recorder()::describeFault);
             });
             target.report(step, nemesis.cutLinks());
             if (step.fault() instanceof Fault.PowerLoss) {
@@ -220,17 +194,40 @@ public final class RealRun implements World, RunTrace {
     @Override
     public void checkRecovery(List<Finding> findings) {
         target.checkRecovery(findings);
-        findings.add(new Finding("processes", target.servers().table().verdict()));
+        findings.add(
+                new Finding("processes", withFirstCrash(target.servers().table().verdict())));
         findings.add(target.faultFinding(timer.verdict(faultSummary())));
+    }
+
+    /** Adds when a server has crashed, and the first operation that it has not served then. */
+    private Verdict withFirstCrash(Verdict verdict) {
+        var crash = target.servers().table().firstCrash().orElse(null);
+        if (crash == null || !(verdict instanceof Verdict.Invalid violation)) {
+            return verdict;
+        }
+        String server = target.servers().place(crash.id()).name();
+        long time = crash.nanos() - timer.zero();
+        return new Verdict.Invalid(
+                violation.explanation() + String.format(Locale.ROOT, "\n  %s ended at %.3f s", server, time / 1e9),
+                violation.kinds(),
+                history().operations().stream()
+                        .filter(operation ->
+                                server.equals(operation.invocation().node())
+                                        && (operation.completion() == null
+                                                || operation.completion().timeNanos() >= time))
+                        .limit(1)
+                        .filter(operation -> operation.outcome() != EventType.OK)
+                        .map(operation -> (int) operation.invokedAt())
+                        .toList());
     }
 
     Target target() {
         return target;
     }
 
-    /** Says how many faults of each kind took effect. */
+    /** Says how many faults of each kind took effect, and whether some came late. */
     public String faultSummary() {
-        return effects.summary();
+        return effects.summary() + timer.lateness();
     }
 
     @Override
@@ -257,15 +254,7 @@ public final class RealRun implements World, RunTrace {
     public void judge(Verdict tested, List<Finding> findings) {
         // If writes have never succeeded, the target says which ones.
         boolean isEmpty = !hasEndangeredWrites() && target.hasWrites(history());
-        target.judge(
-                isEmpty
-                        ? Examination.both(
-                                tested,
-                                new Verdict.Unknown(
-                                        "some type of request succeeded only after the faults, so they had too little to endanger;"
-                                                + " leave a majority running for a part of the time, or use a less busy machine"))
-                        : tested,
-                findings);
+        target.judge(isEmpty ? Examination.both(tested, Rounds.NOTHING_ENDANGERED) : tested, findings);
         findings.replaceAll(finding -> new Finding(finding.check(), withServers(finding.verdict())));
     }
 

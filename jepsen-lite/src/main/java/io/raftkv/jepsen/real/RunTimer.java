@@ -6,6 +6,8 @@ import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.process.HarnessException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -18,10 +20,12 @@ import java.util.function.LongSupplier;
 /** Real time in a run with processes: the thread on which faults happen when they are due, and the waits of the run. */
 public final class RunTimer {
     private static final Duration TIME_TO_SPEAK = Duration.ofSeconds(10);
+    private static final Duration TOLERATED_DELAY = Duration.ofMillis(500);
 
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("nemesis").daemon().factory());
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> delays = new ConcurrentLinkedQueue<>();
     private volatile long zero = System.nanoTime();
 
     /** The time of the history, in nanoseconds. */
@@ -46,9 +50,28 @@ public final class RunTimer {
 
     /** Passes each step to an action at its time, counted from now. */
     void start(Schedule schedule, Consumer<Step> action) {
+        long begun = System.nanoTime();
         for (Step step : schedule.steps()) {
-            var unused = executor.schedule(() -> action.accept(step), step.at().toNanos(), TimeUnit.NANOSECONDS);
+            Runnable task = () -> {
+                long delay = System.nanoTime() - begun - step.at().toNanos();
+                if (delay > TOLERATED_DELAY.toNanos()) {
+                    delays.add(delay);
+                }
+                action.accept(step);
+            };
+            var unused = executor.schedule(task, step.at().toNanos(), TimeUnit.NANOSECONDS);
         }
+    }
+
+    /** After a semicolon, how many steps ran late; empty if none did. */
+    String lateness() {
+        return delays.isEmpty()
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        "; %d of the steps ran late, by up to %.1f s, behind slow ones or on a busy machine",
+                        delays.size(),
+                        Collections.max(delays) / 1e9);
     }
 
     public void failed(String what) {

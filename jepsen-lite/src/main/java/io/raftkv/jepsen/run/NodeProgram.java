@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
  *
  * @param command the program and its arguments
  * @param isInMemory whether it keeps no files, so that a search must not kill it
+ * @param isLeaderOnly whether only the leader answers, so that the other servers need not
  * @param firstNode the number in the name of the first node, 0 or 1
  * @param faultInterval the mean time between the start and the end of faults; zero for the usual one
  * @param consistency what transactions must keep
@@ -35,6 +36,7 @@ import java.util.stream.IntStream;
 public record NodeProgram(
         List<String> command,
         boolean isInMemory,
+        boolean isLeaderOnly,
         int firstNode,
         Latency latency,
         Duration faultInterval,
@@ -75,38 +77,11 @@ public record NodeProgram(
         TestSpec.require(rateShare >= 0 && rateShare <= 1, "rate-share", rateShare, "0 to 1");
     }
 
-    /** A program whose clients use the whole rate. */
-    public NodeProgram(
-            List<String> command,
-            boolean isInMemory,
-            int firstNode,
-            Latency latency,
-            Duration faultInterval,
-            Topology topology,
-            ConsistencyModel consistency,
-            double availability,
-            int keyCount,
-            int maxTxnLength,
-            int maxWritesPerKey) {
-        this(
-                command,
-                isInMemory,
-                firstNode,
-                latency,
-                faultInterval,
-                topology,
-                consistency,
-                availability,
-                keyCount,
-                maxTxnLength,
-                maxWritesPerKey,
-                1);
-    }
-
     /** A program with the usual settings. */
     public static NodeProgram of(List<String> command) {
         return new NodeProgram(
                 command,
+                false,
                 false,
                 1,
                 Latency.NONE,
@@ -116,7 +91,8 @@ public record NodeProgram(
                 0,
                 0,
                 TXN_LENGTH,
-                0);
+                0,
+                1);
     }
 
     /**
@@ -176,6 +152,7 @@ public record NodeProgram(
         return new NodeProgram(
                 command,
                 isInMemory,
+                isLeaderOnly,
                 firstNode,
                 otherLatency,
                 faultInterval,
@@ -201,7 +178,8 @@ public record NodeProgram(
     /** The flags of {@code run} for this program, without those that have their usual values. */
     public String flags() {
         var usual = of(command).settings();
-        var text = new StringBuilder("--node " + TestSpec.quoted(commandText()) + (isInMemory ? " --in-memory" : ""));
+        var text = new StringBuilder("--node " + TestSpec.quoted(commandText()) + (isInMemory ? " --in-memory" : "")
+                + (isLeaderOnly ? " --leader-only" : ""));
         settings().forEach((flag, value) -> {
             if (!value.equals(usual.get(flag))) {
                 text.append(" --").append(flag).append(' ').append(value);
@@ -235,6 +213,9 @@ public record NodeProgram(
         var object = new JsonObject();
         object.addProperty("command", commandText());
         object.addProperty("in-memory", "" + isInMemory);
+        if (isLeaderOnly) {
+            object.addProperty("leader-only", "true");
+        }
         settings().forEach(object::addProperty);
         if (rateShare < 1) {
             object.addProperty("rate-share", "" + rateShare);
@@ -252,6 +233,7 @@ public record NodeProgram(
         return new NodeProgram(
                 words(fields.text("command")),
                 Boolean.parseBoolean(fields.text("in-memory")),
+                fields.has("leader-only") && Boolean.parseBoolean(fields.text("leader-only")),
                 (int) number(fields, "first-node"),
                 new Latency(
                         Duration.ofMillis((long) number(fields, "latency")),

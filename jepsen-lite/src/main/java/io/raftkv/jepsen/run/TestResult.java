@@ -25,8 +25,6 @@ public record TestResult(TestSpec spec, Schedule schedule, History history, List
      */
     public record Finding(String check, Verdict verdict) {
 
-        private static final String WARNING = "warning: ";
-
         /** The check that the simulation makes after every event. A violation ends the run at once. */
         public static final String GUARANTEES_OF_RAFT = "guarantees of Raft";
 
@@ -39,16 +37,6 @@ public record TestResult(TestSpec spec, Schedule schedule, History history, List
                     && verdict instanceof Verdict.Invalid mine
                     && other.verdict instanceof Verdict.Invalid others
                     && mine.isLike(others);
-        }
-
-        /** A good verdict that reports something strange. */
-        public static Verdict warning(String text) {
-            return new Verdict.Valid(WARNING + text);
-        }
-
-        /** Whether its verdict is a {@link #warning}. */
-        public boolean isWarning() {
-            return verdict.explanation().startsWith(WARNING);
         }
     }
 

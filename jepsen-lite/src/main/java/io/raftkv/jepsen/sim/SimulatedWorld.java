@@ -124,7 +124,7 @@ public final class SimulatedWorld {
 
         @Override
         public boolean attempt(Runnable steps, List<Finding> findings) {
-            findings.addAll(SimulatedRun.findings(none -> steps.run()));
+            findings.addAll(run.findings(none -> steps.run()));
             return true;
         }
 

@@ -67,7 +67,9 @@ class CampaignTest {
             throws Exception {
         assertThat(search(Duration.ZERO, requiresPlan)).isEqualTo(expected);
         assertThat(headline()).endsWith("left untried: faults (pause, restart)");
-        assertThat(directory.resolve("summary.md")).content().contains("(pause, restart)</h3>", "little was tested");
+        assertThat(directory.resolve("summary.md"))
+                .content()
+                .contains("(pause, restart)</h3>", "not tested: bugs that take 100 runs");
         assertThat(directory.resolve("junit.xml")).content().contains("errors=\"" + errors);
     }
 
@@ -183,13 +185,13 @@ class CampaignTest {
     }
 
     @Test
-    void aWarningOfAnEarlyRunIsKeptAndIsInTheSummary() throws Exception {
-        var warning = new Finding("answers", new Verdict.Valid("warning: n2 never answered ok"));
-        findingsOfRun = number -> number == 1 ? List.of(RECOVERED, warning) : List.of(RECOVERED);
+    void anEarlyRunWithoutAVerdictIsKept() throws Exception {
+        var doubt = new Finding("processes", new Verdict.Unknown("n2 did not stop gracefully"));
+        findingsOfRun = number -> number == 1 ? List.of(RECOVERED, doubt) : List.of(RECOVERED);
 
-        assertThat(search(null, false)).isEqualTo(Conclusion.GOOD);
+        assertThat(search(null, false)).isEqualTo(Conclusion.UNKNOWN);
         assertThat(directory.resolve("warnings/seed-1/logs/n1.log")).hasContent("run 1");
-        assertThat(directory.resolve("summary.md")).content().contains("1 with warnings", "n2 never answered ok");
+        assertThat(directory.resolve("summary.md")).content().contains("n2 did not stop gracefully");
     }
 
     @ParameterizedTest

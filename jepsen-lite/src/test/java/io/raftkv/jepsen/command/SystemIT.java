@@ -13,6 +13,7 @@ import io.raftkv.jepsen.junit.SystemTest;
 import io.raftkv.jepsen.net.PacketRelay;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.report.WrittenReport;
 import io.raftkv.jepsen.system.internal.SystemFile;
 import io.raftkv.jepsen.system.internal.SystemWorld;
 import java.io.BufferedReader;
@@ -119,6 +120,8 @@ class SystemIT {
         assertThat(printed.text()).contains("not linearizable", "n2 answered process", "again: ", "run --system ");
         assertThat(report("index.html")).contains("All logs on one time line", "&lt;b&gt;serving&lt;/b&gt; n3");
         assertThat(report("summary.md")).contains("<h3>violation: ", "not linearizable");
+        var written = WrittenReport.in(directory.resolve("report")).assertAgreesWithHistory();
+        assertThat(written.blame().getLast()).contains("partition-one (n1, n3 are cut off from n2)");
         var xml = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(directory.resolve("report/junit.xml").toFile());
@@ -145,10 +148,7 @@ class SystemIT {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "rolling-upgrade, --within=1s, add upgrade",
-        "rolling-upgrade, --runs=2, add upgrade"
-    })
+    @CsvSource({"rolling-upgrade, --within=1s, add upgrade", "rolling-upgrade, --runs=2, add upgrade"})
     void severalRunsRefuseAnImpossibleFaultBeforeTheFirst(String fault, String flag, String advice) throws IOException {
         Path file = system(CLIENT, "faults: [primaries, " + fault + "]"); // the first seed has primaries
         var bytes = new ByteArrayOutputStream();
@@ -223,15 +223,24 @@ class SystemIT {
     }
 
     @Test
-    void serversThatRefuseEverythingAreNamedInAGoodRun() throws IOException {
+    void serversThatRefuseEverythingAreGoodOnlyIfTheFileSaysSo() throws IOException {
         Path server = directory.resolve("server.py");
         Files.writeString(
                 server, Files.readString(server).replace("else forward)", "else lambda _: {'type': 'fail'})"));
 
-        Printed printed = run(system(CLIENT, ""), PAUSE);
+        Printed unsaid = run(system(CLIENT, ""), PAUSE);
+        Printed said = run(system(CLIENT, "leader-only: true"), PAUSE);
 
-        assertThat(printed.status()).as(printed.text()).isZero();
-        assertThat(printed.text()).contains("warning: n2, n3 never answered ok");
+        assertThat(unsaid.status()).as(unsaid.text()).isEqualTo(2);
+        assertThat(unsaid.text()).contains("n2, n3 never answered ok", "leader-only: true");
+        assertThat(said.status()).as(said.text()).isZero();
+        List<String> requests = report("history.jsonl")
+                .lines()
+                .filter(line -> line.contains("\"invoke\""))
+                .toList();
+        assertThat(requests.stream().filter(line -> line.contains("\"n1\"")).count())
+                .as("the clients find the leader")
+                .isGreaterThan(requests.size() * 2L / 3);
     }
 
     @Test
@@ -357,7 +366,8 @@ class SystemIT {
                 4000ms disk-truncate start at S3
                 """);
 
-        assertThat(printed.text()).contains("disk-truncate 1 of 2", "n2 did not answer the final reads");
+        assertThat(printed.text()).contains("disk-truncate 1 of 2");
+        assertThat(report("index.html")).contains("n2 did not, which the damaged files excuse");
         assertThat(printed.status()).as(printed.text()).isZero();
         assertThat(report("logs/n2.log")).contains("n2/data/state is cut off", "ended with exit status 1");
     }
@@ -367,6 +377,7 @@ class SystemIT {
         Printed printed = run(system(CLIENT, "writes-resume-within: 2s"), "0ms kill start kill S1\n");
 
         assertThat(printed.text()).contains("violation: availability: no write succeeded for", "without n1");
+        WrittenReport.in(directory.resolve("report")).assertAgreesWithHistory();
     }
 
     @Test
@@ -439,7 +450,9 @@ class SystemIT {
                 .time(Duration.ofSeconds(3))
                 .report(directory.resolve("report"));
 
-        assertThatThrownBy(test::run).isInstanceOf(AssertionError.class).hasMessageContaining("were right once, but");
+        assertThatThrownBy(test::run)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("did not answer the final reads");
     }
 
     /** After an addition, each client may read twice: that is enough for one final read and the next probe. */

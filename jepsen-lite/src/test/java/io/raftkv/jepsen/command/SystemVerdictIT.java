@@ -7,6 +7,7 @@ import io.raftkv.jepsen.net.Namespaces;
 import io.raftkv.jepsen.os.FaketimeClocks;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.Shell;
+import io.raftkv.jepsen.report.WrittenReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -89,6 +90,7 @@ class SystemVerdictIT {
 
         assertStatus(1, "--rate 600 --time 5s" + schedule("4500ms kill start kill all"));
         assertThat(output).containsSubsequence("lost everywhere", "kill start", "first missed");
+        WrittenReport.in(directory.resolve("report")).assertAgreesWithHistory();
     }
 
     /** TCP retransmits after about 13 s and 27 s, and the second is later than the limit without partitions. */
@@ -146,6 +148,11 @@ class SystemVerdictIT {
 
         assertStatus(1, "--no-shrink");
         assertThat(directory.resolve("report/summary.md")).content().contains("n1 ended by itself", "panic");
+        assertThat(WrittenReport.in(directory.resolve("report"))
+                        .assertAgreesWithHistory()
+                        .blame()
+                        .getFirst())
+                .startsWith("Process");
     }
 
     @ParameterizedTest
@@ -169,6 +176,7 @@ class SystemVerdictIT {
 
         assertStatus(0, "--time 2s" + schedule("500ms clock-jump start clock-jump S1 900ms"));
         assertThat(output).contains("clock-jump 1 of 1");
+        assertThat(directory.resolve("report/index.html")).content().contains("power loss was not tested");
     }
 
     @Test
@@ -255,8 +263,8 @@ class SystemVerdictIT {
     @CsvSource({
         "SIGSEGV-at-stop, 1, crashed with SIGSEGV",
         "SIGBUS-at-stop, 1, crashed with SIGBUS",
-        "11-at-stop, 0, warning: n1 ended with exit status 11",
-        "9-at-stop, 0, warning: n1 ended with exit status 9"
+        "11-at-stop, 2, n1 ended with exit status 11",
+        "9-at-stop, 2, n1 ended with exit status 9"
     })
     void uncleanStopIsInTheVerdict(String bug, int status, String text) throws Exception {
         describeRegisters(bug);

@@ -77,7 +77,7 @@ class WrongProgramsTest {
             g-counter       | counts-twice      | the additions give
             g-counter       | denies-effect     | the additions give
             g-counter       | is-rarely-right   | the additions give
-            g-counter       | refuses-to-confirm | did not answer the final requests
+            g-counter       | refuses-to-confirm | did not answer the final reads
             pn-counter      | loses             | the additions give
             lin-kv          | stale             | linearizable
             lin-kv          | ignores-from      | linearizable
@@ -145,7 +145,7 @@ class WrongProgramsTest {
         assertThat(alone(workload, "stops-writing").violations())
                 .singleElement()
                 .asString()
-                .startsWith("violation: recovery: the nodes answered the final reads, but accepted no write")
+                .startsWith("violation: recovery: the servers answered the final reads, but accepted no write")
                 .contains("ended with: ");
     }
 
@@ -171,14 +171,15 @@ class WrongProgramsTest {
     }
 
     @Test
-    void nodesThatNeverServeAreNoted() {
+    void nodesThatNeverServeAreGoodOnlyWithTheFlag() {
         assertThat(run("echo", "only-n1", "--nodes 3 --time 2s").output())
-                .contains("note: n2, n3 never answered a client with success");
+                .contains("unknown: recovery: n2, n3 never answered ok", "--leader-only");
+        run("echo", "only-n1", "--nodes 3 --time 2s --leader-only").assertGood();
     }
 
     @Test
     void nodeThatRefusesEverythingHasItsErrorShown() {
-        assertThat(alone("echo", "refuses-echo").output()).contains("30.0 s after the clients stopped: error 11");
+        assertThat(alone("echo", "refuses-echo").output()).contains("n1 did not answer the final reads: error 11");
     }
 
     @Test
@@ -210,17 +211,17 @@ class WrongProgramsTest {
     }
 
     @Test
-    void nodesThatShouldShareTheirStateAndNeverTalkAreNoted() {
+    void nodesThatShouldShareTheirStateAndNeverTalkAreNotGood() {
         String flags = "--nodes 2 --time 2s --consistency-models read-committed";
 
-        assertThat(run("txn-rw-register", "none", flags).output()).contains("note: nothing was replicated");
+        assertThat(run("txn-rw-register", "none", flags).output()).contains("unknown: test: nothing was replicated");
         assertThat(run("broadcast", "none", "--nodes 2 --time 2s").output()).doesNotContain("nothing was replicated");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --nodes n1 --rate 5                  | 51 ok
-            --nodes n1,n2 --rate 5               | 2 of 2 nodes answered
+            --nodes n1,n2 --rate 5               | and 2 answered
             --node-count 1 --rate 2.5            | 26 ok
             --node-count 1 --log-net-send        | clients -> n1: c1 echo
             --nodes 1 --log-net-send --log-net-recv | n1 -> clients: c1 echo_ok

@@ -44,7 +44,8 @@ public final class ProgressDeadline {
         this(limit, isBusy, System::nanoTime);
     }
 
-    ProgressDeadline(Duration limit, BooleanSupplier isBusy, LongSupplier clock) {
+    /** The same with a clock of nanoseconds, which may be virtual. */
+    public ProgressDeadline(Duration limit, BooleanSupplier isBusy, LongSupplier clock) {
         this.limit = limit.toNanos();
         this.isBusy = isBusy;
         this.clock = clock;

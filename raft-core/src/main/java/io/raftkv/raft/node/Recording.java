@@ -142,6 +142,11 @@ public final class Recording {
         text.append(Json.line(Map.of("said", comment)));
     }
 
+    /** A comment about something that happened at its own time, and not at that of the event before it. */
+    public void said(long now, String comment) {
+        text.append(Json.line(fields(now, Map.of("said", comment))));
+    }
+
     /** Something was checked and is true. */
     public void confirmed(String claim) {
         text.append(Json.line(Map.of("confirmed", claim)));

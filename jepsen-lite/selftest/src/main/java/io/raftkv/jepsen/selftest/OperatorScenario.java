@@ -25,7 +25,7 @@ import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.UnavailableException;
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.etcd.EtcdRecovery;
+import io.raftkv.jepsen.etcd.EtcdMembers;
 import io.raftkv.jepsen.etcd.EtcdServers;
 import io.raftkv.jepsen.os.LogFile;
 import io.raftkv.jepsen.os.Poll;
@@ -75,13 +75,13 @@ final class OperatorScenario {
     private static final int WRITES_AT_ONCE = 100;
 
     private final EtcdServers servers;
-    private final EtcdRecovery recovery;
+    private final EtcdMembers members;
     private final TempDirectory temp;
     private final KvClientConfig config;
 
     OperatorScenario(EtcdServers servers, TempDirectory temp) {
         this.servers = servers;
-        this.recovery = new EtcdRecovery(servers, Poll.LIMIT);
+        this.members = new EtcdMembers(servers);
         this.temp = temp;
         this.config = configOf(servers.ids().stream().map(servers::endpoint).toList());
     }
@@ -141,14 +141,15 @@ final class OperatorScenario {
         for (String when : List.of("after a snapshot", "after a snapshot and a restart")) {
             servers.kill(absent);
             servers.restart(absent);
-            if (recovery.awaitAgreement() instanceof Verdict.Invalid disagreement) {
-                throw ScenarioFailure.late(when + ", " + disagreement.explanation());
+            String disagreement = members.awaitAgreement();
+            if (!disagreement.isEmpty()) {
+                throw ScenarioFailure.late(when + ", " + disagreement);
             }
             requireKeys("the keys of S" + absent + " " + when, alone, ofFirst);
             requireKeys(
                     "the keys of S" + absent + " in another keyspace " + when, alone.withKeyspace(KEYSPACE), ofSecond);
         }
-        Verdict state = recovery.sameState();
+        Verdict state = members.sameState();
         require(!(state instanceof Verdict.Invalid), "after a snapshot, " + state.explanation());
         if (state instanceof Verdict.Unknown) {
             throw ScenarioFailure.late("after a snapshot, " + state.explanation());

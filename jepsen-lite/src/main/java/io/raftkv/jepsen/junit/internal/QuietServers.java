@@ -26,7 +26,7 @@ public final class QuietServers extends ContextAwareBase implements Configurator
             return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
         }
         context.getLogger("io.raftkv").setLevel(Level.OFF);
-        context.getLogger("io.raftkv.jepsen.junit.SystemTest").setLevel(Level.INFO); // its progress and warnings
+        context.getLogger("io.raftkv.jepsen.junit.SystemTest").setLevel(Level.INFO); // its progress
         return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
 }

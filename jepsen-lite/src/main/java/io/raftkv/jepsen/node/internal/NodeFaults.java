@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -114,6 +115,11 @@ public final class NodeFaults implements Cluster {
         } else {
             active.apply(step).forEach(this::carryOut);
         }
+    }
+
+    /** See {@link ActiveFaults#effectOf}. */
+    public Optional<String> effectOf(Step step) {
+        return active.effectOf(step);
     }
 
     private void carryOut(Step step) {

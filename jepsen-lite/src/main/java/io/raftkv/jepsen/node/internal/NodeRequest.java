@@ -54,6 +54,13 @@ public record NodeRequest(
                         event.type() == EventType.OK && !event.isNemesis() && writes(event.function(), event.value()));
     }
 
+    /** The same, or whether no client has even asked for one. */
+    public static boolean hasWrittenIfAsked(History history) {
+        return hasWritten(history)
+                || history.events().stream()
+                        .noneMatch(event -> !event.isNemesis() && writes(event.function(), event.value()));
+    }
+
     /**
      * Reads a response to this request.
      *

@@ -4,11 +4,15 @@ import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.model.UnsuitableEventException;
+import io.raftkv.jepsen.recovery.ReadBack;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -30,12 +34,6 @@ public interface NodeWorkload {
      * any transaction, and would otherwise never get through all keys.
      */
     int FINAL_TRIES = 5;
-
-    /**
-     * How often nodes that {@linkplain #converges converge} are asked again when their answers are right. Only the last answers
-     * count, and nodes are asked until these are right, so they must not be right by chance.
-     */
-    int CONFIRMATIONS = 3;
 
     /** So many turns produce each kind of request that is possible. */
     int MAX_TURNS = 500;
@@ -94,6 +92,20 @@ public interface NodeWorkload {
     /** What the {@link DurabilityChecker} must check; empty if there is no data, or {@link #checker} finds each lost write. */
     default Optional<DurabilityChecker.Data> data() {
         return Optional.empty();
+    }
+
+    /** Judges a history in which these servers have answered all final reads. {@code model} is the verdict of the {@link #checker}. */
+    default ReadBack readBack(Verdict model, History history, Collection<String> servers) {
+        return new ReadBack(
+                model,
+                model instanceof Verdict.Invalid violation && mayHeal(violation),
+                data().filter(data -> !servers.isEmpty()).map(data -> {
+                    try {
+                        return new DurabilityChecker(data, new TreeSet<>(servers), readsUncommitted()).check(history);
+                    } catch (UnsuitableEventException wrong) {
+                        return new Verdict.Unknown("an answer does not fit the workload: " + wrong.expected());
+                    }
+                }));
     }
 
     /** Whether a read may show a write that is never committed. */

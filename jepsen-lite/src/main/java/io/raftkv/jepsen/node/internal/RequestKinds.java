@@ -5,9 +5,11 @@ import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.recovery.RecoveryProbe;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,25 +49,19 @@ public final class RequestKinds {
         return function.replace("final-", "");
     }
 
-    /** The kinds without a success that may only have been unlucky, as in a short run. */
-    public List<String> unlucky() {
-        return byKind.entrySet().stream()
-                .filter(kind -> kind.getValue().successes == 0 && !isRefused(kind.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    /** What the recovery needs to know. A kind may only have been unlucky, as in a short run. */
+    public RecoveryProbe.Kinds summary() {
+        return new RecoveryProbe.Kinds(
+                kindsWith(outcomes -> outcomes.successes == 0 && !isRefused(outcomes)),
+                kindsWith(outcomes -> outcomes.successes > 0),
+                !kindsWith(this::isRefused).isEmpty());
     }
 
-    /** The kinds with a success. */
-    public List<String> served() {
+    private List<String> kindsWith(Predicate<Outcomes> property) {
         return byKind.entrySet().stream()
-                .filter(kind -> kind.getValue().successes > 0)
+                .filter(kind -> property.test(kind.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    /** Whether some kind has failed too often for chance. */
-    public boolean isAnyRefused() {
-        return byKind.values().stream().anyMatch(this::isRefused);
     }
 
     private boolean isRefused(Outcomes outcomes) {

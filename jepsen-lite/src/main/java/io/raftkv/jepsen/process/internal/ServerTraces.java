@@ -6,6 +6,8 @@ import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.RunTrace;
+import io.raftkv.jepsen.report.internal.ServerNames;
+import io.raftkv.jepsen.report.internal.ValueText;
 import io.raftkv.raft.internal.node.Json;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.sim.Trace;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,6 +33,7 @@ import java.util.regex.Pattern;
 public final class ServerTraces implements RunTrace {
 
     private static final String SUFFIX = ".trace";
+    private static final String LOG = ".log";
     private static final String EARLIER = ".1";
     private static final String OF_TESTER = "tester" + SUFFIX;
 
@@ -75,8 +79,7 @@ public final class ServerTraces implements RunTrace {
     }
 
     private static String faultOf(Event event) {
-        var what = event.value() instanceof Map<?, ?> fault ? fault.get("fault") : event.value();
-        return "Fault " + event.function() + (what == null ? "" : ": " + what);
+        return "Fault " + new ServerNames(1).in(ValueText.fault(event));
     }
 
     private static String line(long now, String field, String text) {
@@ -102,6 +105,25 @@ public final class ServerTraces implements RunTrace {
         }
     }
 
+    /** The servers' logs lie beside their traces. */
+    @Override
+    public Map<String, String> logs() {
+        var logs = new TreeMap<String, String>();
+        if (Files.isDirectory(directory)) {
+            try (var files = Files.newDirectoryStream(directory, "*" + LOG)) {
+                for (Path file : files) {
+                    String name = file.getFileName().toString();
+                    logs.put(
+                            name.substring(0, name.length() - LOG.length()),
+                            new String(Files.readAllBytes(file), UTF_8));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read the logs in " + directory, e);
+            }
+        }
+        return logs;
+    }
+
     /** Messages are not paired. */
     @Override
     public List<MessageRow> rows(long from, long to) {
@@ -125,7 +147,7 @@ public final class ServerTraces implements RunTrace {
                 if (file.toString().endsWith(SUFFIX)) {
                     Path earlier = file.resolveSibling(file.getFileName() + EARLIER);
                     var parts = files.contains(earlier) ? List.of(earlier, file) : List.of(file);
-                    lines.addAll(read(parts, begun + from, begun + to));
+                    lines.addAll(read(parts, begun + from, to == Long.MAX_VALUE ? to : begun + to));
                     serverOf(file).ifPresent(servers::add);
                 }
             }

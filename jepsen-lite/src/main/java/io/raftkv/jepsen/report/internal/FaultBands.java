@@ -11,7 +11,7 @@ final class FaultBands {
     private static final double GAP = 8;
     private static final double MIN_BAR_WIDTH = 2;
     private static final int MAX_ROWS = 8;
-    private static final int MAX_LABEL_CHARACTERS = 40;
+    private static final int MAX_LABEL_CHARACTERS = 48;
 
     /** The bar of a fault from {@code left} to {@code right}. The label begins in it and may extend beyond it. */
     private record Bar(FaultInterval fault, int row, double left, double right, double labelLeft) {}
@@ -48,7 +48,7 @@ final class FaultBands {
     }
 
     private static String label(FaultInterval fault) {
-        return ValueText.shortened(fault.label(), MAX_LABEL_CHARACTERS);
+        return ValueText.shortened((fault.isBlamed() ? "⚠ " : "") + fault.label(), MAX_LABEL_CHARACTERS);
     }
 
     /** The height of the bars above the data area. */
@@ -71,7 +71,7 @@ final class FaultBands {
             band(html, bar.fault(), bar.left(), bar.right(), top, bottom);
             Svg.rectangle(
                     html,
-                    "fault-bar",
+                    bar.fault().style("fault-bar"),
                     bar.left(),
                     y,
                     bar.right() - bar.left(),
@@ -83,9 +83,9 @@ final class FaultBands {
 
     private static void band(Markup html, FaultInterval fault, double left, double right, double top, double bottom) {
         if (!fault.isMoment()) {
-            Svg.rectangle(html, "fault-band", left, top, right - left, bottom - top);
-            Svg.line(html, "fault-edge", right, top, right, bottom);
+            Svg.rectangle(html, fault.style("fault-band"), left, top, right - left, bottom - top);
+            Svg.line(html, fault.style("fault-edge"), right, top, right, bottom);
         }
-        Svg.line(html, "fault-edge", left, top, left, bottom);
+        Svg.line(html, fault.style("fault-edge"), left, top, left, bottom);
     }
 }

@@ -137,6 +137,9 @@ final class FaultNotes {
         String phase = text(value.get("phase"));
         String fault = text(value.get("fault"));
         String target = text(firstOf(value, "servers", "nodes", "target", "targets"));
+        if (value.get("effect") != null) {
+            target = "(" + text(value.get("effect")) + ")";
+        }
         if (target.isEmpty()) {
             target = (fault + " ").startsWith(function + " ")
                     ? fault.substring(function.length()).strip()

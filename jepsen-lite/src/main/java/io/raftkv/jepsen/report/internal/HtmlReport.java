@@ -35,7 +35,7 @@ public final class HtmlReport {
 
     private HtmlReport(ReportInput input) {
         this.input = input;
-        this.run = PlottedRun.of(input.history());
+        this.run = Blame.marked(PlottedRun.of(input.history()), input.findings());
     }
 
     /**
@@ -111,7 +111,7 @@ public final class HtmlReport {
         if (!input.recording().isEmpty()) {
             html.open("p", "id", "servers")
                     .element("a", "Step through what the servers did", "href", SERVERS_PAGE)
-                    .text(", forwards and backwards, with the rules and the code that they applied. The page is the"
+                    .text(" forwards and backwards, with the rules and the code that they applied. The page is the"
                             + " file "
                             + SERVERS_PAGE + " beside this one, and needs no server.")
                     .close();
@@ -195,6 +195,9 @@ public final class HtmlReport {
                 html.close();
                 CycleDrawing.drawAll(html, finding);
             }
+            if (finding.conclusion() == Conclusion.VIOLATION && !run.calls().isEmpty()) {
+                new Blame(run, finding).lines().forEach(line -> html.element("p", line, "class", "blame"));
+            }
             html.close();
         }
         html.close();
@@ -253,7 +256,10 @@ public final class HtmlReport {
 
     private void bandsInWords() {
         if (!run.faults().isEmpty()) {
-            html.text("Shaded: a fault was in force.");
+            html.text("Shaded: a fault was in force."
+                    + (run.faults().stream().anyMatch(FaultInterval::isBlamed)
+                            ? " Marked ⚠: the faults of the violation."
+                            : ""));
             int withoutLabel = new FaultBands(run.faults(), new TimeAxis(0, run.end(), Svg.PLOT_LEFT, Svg.PLOT_RIGHT))
                     .withoutLabel();
             if (withoutLabel > 0) {
@@ -318,8 +324,8 @@ public final class HtmlReport {
         if (run.isTimed() && !run.calls().isEmpty()) {
             html.element(
                     "p",
-                    "An operation counts for the phase in which it began. The gap is the longest time within the phase"
-                            + " in which no operation ended well.");
+                    "An operation counts for the phase in which it began. It was served if it succeeded, or if its comparison failed."
+                            + " In an outage, clients ask and none is served. The start-up is left out.");
             Tables.phases(html, run);
         } else {
             canPlot();
@@ -362,7 +368,7 @@ public final class HtmlReport {
                     .map(line -> ValueText.shortened(line, LONGEST_LINE_OF_LOG))
                     .collect(Collectors.joining("\n"));
             html.open("details")
-                    .element("summary", name + ": the end of its " + (timeline.isEmpty() ? "standard error" : "output"))
+                    .element("summary", name + ": the end of its log")
                     .element("pre", end, "tabindex", "0", "class", "diagram")
                     .open("p")
                     .element("a", "More in logs/" + name + ".log", "href", Pages.link("logs/" + name + ".log"))

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,7 +51,7 @@ final class LogTimeline {
                 .toList();
         var faults = events.stream()
                 .filter(Event::isNemesis)
-                .map(event -> new Row(event.timeNanos(), "nemesis", describeFault(event), "nemesis"))
+                .map(event -> new Row(event.timeNanos(), "nemesis", ValueText.fault(event), "nemesis"))
                 .toList();
         long end = events.isEmpty() ? 0 : events.getLast().timeNanos();
         var centers = blamed.isEmpty() ? List.of(end) : centers(blamed, faults);
@@ -99,10 +98,5 @@ final class LogTimeline {
     private static String describe(Event event) {
         return event.type().name().toLowerCase(Locale.ROOT) + " " + event.function()
                 + (event.key() == null ? "" : " of " + event.key()) + " " + PlainJson.write(event.value());
-    }
-
-    private static String describeFault(Event event) {
-        Object what = event.value() instanceof Map<?, ?> fault ? fault.get("fault") : event.value();
-        return event.function() + (what == null ? "" : ": " + what);
     }
 }

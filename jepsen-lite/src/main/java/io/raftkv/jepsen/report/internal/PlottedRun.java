@@ -50,6 +50,10 @@ record PlottedRun(List<PlottedOperation> calls, List<FaultInterval> faults, long
         return calls.stream().filter(call -> call.outcome() == outcome).toList();
     }
 
+    PlottedRun withFaults(List<FaultInterval> other) {
+        return new PlottedRun(calls, other, end, timing, flaw);
+    }
+
     boolean isTimed() {
         return timing == Timing.NANOSECONDS;
     }
@@ -57,6 +61,11 @@ record PlottedRun(List<PlottedOperation> calls, List<FaultInterval> faults, long
     /** A time with all digits that distinguish it from others close to it. */
     String momentText(long time) {
         return isTimed() ? String.format(Locale.ROOT, "%.6f s", time / 1e9) : timeText(time);
+    }
+
+    /** A time in seconds with three decimals, as the page of the servers has it. */
+    String secondsText(long time) {
+        return isTimed() ? String.format(Locale.ROOT, "%.3f s", time / 1e9) : timeText(time);
     }
 
     /** A time in its shortest form. */

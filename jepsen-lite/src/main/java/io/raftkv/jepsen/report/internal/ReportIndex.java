@@ -48,6 +48,11 @@ public final class ReportIndex {
         return Pages.write(page(directory), page);
     }
 
+    /** The paths of the pages of all reports, relative to the directory. */
+    static List<String> pages(Path directory) throws IOException {
+        return entries(directory).stream().map(Entry::path).toList();
+    }
+
     /** The text of the current overview. */
     static String page(Path directory) throws IOException {
         List<Entry> entries = entries(directory);
@@ -82,7 +87,13 @@ public final class ReportIndex {
             html.open("th", "scope", "row")
                     .element("a", entry.title(), "href", Pages.link(entry.path()))
                     .close();
-            html.element("td", entry.path().substring(0, entry.path().length() - PAGE.length() - 1), "class", "code");
+            html.element(
+                    "td",
+                    entry.path().equals(PAGE)
+                            ? "."
+                            : entry.path().substring(0, entry.path().length() - PAGE.length() - 1),
+                    "class",
+                    "code");
             html.element("td", entry.written().toString().replaceFirst("\\.\\d+Z", "Z"), "class", "number");
             html.close();
         }
@@ -96,7 +107,7 @@ public final class ReportIndex {
                 Map<String, String> metas = metas(file);
                 String verdict = metas.get(Pages.VERDICT);
                 Path path = directory.relativize(file);
-                if (verdict != null && path.getNameCount() > 1) {
+                if (verdict != null) {
                     entries.add(new Entry(
                             path.toString().replace('\\', '/'),
                             metas.getOrDefault(Pages.TITLE, ""),

@@ -11,13 +11,17 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 /**
- * Serves the reports under a directory to browsers on the same machine. {@code /} is the current overview, and any
+ * Serves the reports under a directory to browsers on the same machine. {@code /} is the current overview, or the
+ * directory's own report if that is the only one, and any
  * other path the file with that path. Files outside the directory are never served, not even through a symbolic link.
  */
 public final class ReportServer implements AutoCloseable {
+
+    private static final String PAGE = "index.html";
 
     private final Path root;
     private final LoopbackServer server;
@@ -59,8 +63,13 @@ public final class ReportServer implements AutoCloseable {
         if (!method.equals("GET") && !method.equals("HEAD")) {
             exchange.getResponseHeaders().set("Allow", "GET, HEAD");
             send(exchange, 405, TEXT, "only GET and HEAD\n");
-        } else if (path.equals("/") || path.equals("/index.html")) {
-            send(exchange, 200, HTML, ReportIndex.page(root));
+        } else if (path.equals("/") || path.equals("/" + PAGE)) {
+            List<String> reports = ReportIndex.pages(root);
+            if (reports.contains(PAGE) && (reports.size() == 1 || !path.equals("/"))) {
+                sendFile(exchange, "/" + PAGE);
+            } else {
+                send(exchange, 200, HTML, ReportIndex.page(root));
+            }
         } else {
             sendFile(exchange, path);
         }
@@ -82,7 +91,7 @@ public final class ReportServer implements AutoCloseable {
                     .set("Location", exchange.getRequestURI().getRawPath() + "/");
             exchange.sendResponseHeaders(301, -1);
         } else if (Files.isDirectory(file)) {
-            sendFile(exchange, path + "index.html");
+            sendFile(exchange, path + PAGE);
         } else {
             send(exchange, 200, contentType(file), Files.readAllBytes(file));
         }

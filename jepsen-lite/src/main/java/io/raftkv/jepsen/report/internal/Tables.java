@@ -49,10 +49,10 @@ final class Tables {
                 Column.number("from"),
                 Column.number("to"),
                 Column.number("operations"),
-                Column.number("ok"),
-                Column.number("ok share"),
-                Column.number("ok per second"),
-                Column.number("longest gap without ok"));
+                Column.number("served"),
+                Column.number("share"),
+                Column.number("per second"),
+                Column.number("longest outage"));
         for (Phase phase : Phase.of(run)) {
             row(
                     html,
@@ -60,9 +60,9 @@ final class Tables {
                     ValueText.duration(phase.from()),
                     ValueText.duration(phase.to()),
                     String.valueOf(phase.operations()),
-                    String.valueOf(phase.ok()),
-                    ValueText.percent(phase.ok(), phase.operations()),
-                    ValueText.number(phase.ok() * 1e9 / phase.lengthNanos()),
+                    String.valueOf(phase.served()),
+                    ValueText.percent(phase.served(), phase.operations()),
+                    ValueText.number(phase.served() * 1e9 / phase.lengthNanos()),
                     ValueText.duration(phase.longestGapNanos()));
         }
         close(html);
@@ -78,8 +78,8 @@ final class Tables {
                 Column.number("to"),
                 Column.number("lasted"));
         for (FaultInterval fault : run.faults()) {
-            html.open("tr");
-            html.element("th", fault.name(), "scope", "row");
+            html.open("tr", "class", fault.isBlamed() ? "at-fault" : "");
+            html.element("th", (fault.isBlamed() ? "⚠ " : "") + fault.name(), "scope", "row");
             html.element("td", ValueText.shortened(fault.target(), 200));
             html.element("td", run.timeText(fault.from()), "class", "number");
             html.element("td", run.timeText(fault.to()), "class", "number");

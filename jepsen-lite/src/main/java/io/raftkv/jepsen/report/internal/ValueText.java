@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.report.internal;
 
 import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.EtcdMessage;
 import java.util.List;
 import java.util.Locale;
@@ -55,9 +56,22 @@ public final class ValueText {
         };
     }
 
+    /** An event of the nemesis, such as {@code kill: restart S1}. */
+    public static String fault(Event event) {
+        Object what = event.value() instanceof Map<?, ?> step
+                ? step.get(step.containsKey("effect") ? "effect" : "fault")
+                : event.value();
+        return event.function() + (what == null ? "" : ": " + what);
+    }
+
     /** The argument and the result of a call: {@code write x 3}, {@code read x → 3}. */
     static String call(PlottedOperation call) {
-        Event invocation = call.operation().invocation();
+        return call(call.operation());
+    }
+
+    /** The same for an operation. */
+    public static String call(Operation operation) {
+        Event invocation = operation.invocation();
         var text = new StringBuilder(invocation.function());
         if (invocation.key() != null) {
             text.append(' ').append(invocation.key());
@@ -65,7 +79,7 @@ public final class ValueText {
         if (invocation.value() != null) {
             text.append(' ').append(value(invocation.value()));
         }
-        Event completion = call.operation().completion();
+        Event completion = operation.completion();
         if (completion != null
                 && completion.value() != null
                 && !completion.value().equals(invocation.value())) {
@@ -74,7 +88,7 @@ public final class ValueText {
         return text.toString();
     }
 
-    static String shortened(String text, int maxCharacters) {
+    public static String shortened(String text, int maxCharacters) {
         if (text.codePointCount(0, text.length()) <= maxCharacters) {
             return text;
         }

@@ -6,6 +6,8 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.run.TestResult;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * The part of a run that explains a violation.
@@ -26,7 +28,7 @@ public record ViolationTime(long from, long to, List<Long> centers, String text)
                 .filter(finding -> finding.verdict() instanceof Verdict.Invalid)
                 .toList();
         if (violated.stream().anyMatch(finding -> finding.check().equals(TestResult.Finding.GUARANTEES_OF_RAFT))) {
-            return endOfRun(end, "a guarantee of Raft was broken");
+            return endOfRun(end, "a guarantee of Raft was broken").since(firstNamed(violated, history));
         }
         if (violated.stream().anyMatch(finding -> finding.check().equals(TestResult.Finding.SERVERS))) {
             return endOfRun(end, "a server failed");
@@ -49,7 +51,8 @@ public record ViolationTime(long from, long to, List<Long> centers, String text)
                 .orElse(end);
         return history.events().stream()
                 .filter(event -> event.process() == Event.NEMESIS)
-                .filter(event -> !event.function().equals("heal"))
+                .filter(event ->
+                        event.value() instanceof Map<?, ?> && !event.function().equals("heal"))
                 .mapToLong(Event::timeNanos)
                 .filter(time -> time <= seen)
                 .max()
@@ -67,8 +70,26 @@ public record ViolationTime(long from, long to, List<Long> centers, String text)
         return new ViolationTime(
                 Math.max(0, end - BEFORE_THE_END_NANOS),
                 Long.MAX_VALUE,
-                List.of(Long.MAX_VALUE),
+                List.of(end),
                 "The end of the run, where " + reason + ".");
+    }
+
+    private static OptionalLong firstNamed(List<TestResult.Finding> violated, History history) {
+        return violated.stream()
+                .flatMap(finding -> ((Verdict.Invalid) finding.verdict()).events().stream())
+                .mapToLong(place -> history.events().get(place).timeNanos())
+                .min();
+    }
+
+    /** The same from the first write that was lost, if there is one. */
+    private ViolationTime since(OptionalLong written) {
+        return written.isEmpty()
+                ? this
+                : new ViolationTime(
+                        Math.max(0, written.getAsLong() - MARGIN_NANOS),
+                        to,
+                        List.of(written.getAsLong(), centers.getLast()),
+                        text + " It begins with the first write that was lost.");
     }
 
     /** A lost write is missed much later, but the messages that should have carried it were sent at once. */

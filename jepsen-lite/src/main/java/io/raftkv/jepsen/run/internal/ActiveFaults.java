@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,17 @@ public final class ActiveFaults {
     /** The fault that restores this one at a repaired server. */
     private static Optional<Fault> again(Fault fault, Target server) {
         return Optional.ofNullable(FaultTraits.of(fault).renewal()).map(renewal -> renewal.apply(server));
+    }
+
+    /** After {@link #apply}, who a partition has cut off from whom, which its text does not say; empty for other steps. */
+    public Optional<String> effectOf(Step step) {
+        return active.reversed().stream()
+                .filter(fault -> fault.step.equals(step))
+                .flatMap(fault -> Stream.ofNullable(fault.cut))
+                .findFirst()
+                .map(cut -> cut.links.isEmpty()
+                        ? "no link is cut"
+                        : Narration.of(cut.links) + (cut.every.isZero() ? "" : ", on and off"));
     }
 
     /** The partitions in force, the oldest first. */

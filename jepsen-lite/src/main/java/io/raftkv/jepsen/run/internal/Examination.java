@@ -15,10 +15,13 @@ import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Generator;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Target;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The final checks that every kind of run needs at its end. */
 public final class Examination {
@@ -44,26 +47,19 @@ public final class Examination {
         if (ok == 0) {
             return new Verdict.Unknown("no operation succeeded, of " + operations.size());
         }
+        long healed = placeOfLastHealing(history);
+        if (!schedule.steps().isEmpty()
+                && operations.stream()
+                        .noneMatch(
+                                operation -> operation.outcome() == EventType.OK && operation.completedAt() < healed)) {
+            return new Verdict.Unknown("operations succeeded only after the faults, so these had nothing to endanger;"
+                    + " leave a majority running for a part of the time");
+        }
         if (!missed.isEmpty()) {
             return new Verdict.Unknown("these faults never took effect: " + String.join(", ", missed));
         }
         return new Verdict.Valid(operations.size() + " operations, " + ok + " of which succeeded, and "
                 + faultsIn(history) + " starts and ends of faults");
-    }
-
-    /** The history up to the end of its last fault, or all of it so far if a fault is still in force or there was none. */
-    public static History untilFaultsEnded(History history) {
-        List<Event> events = history.events().stream()
-                .takeWhile(event -> !event.isNemesis() || !event.function().equals("heal"))
-                .toList();
-        for (int i = events.size() - 1; i >= 0; i--) {
-            if (events.get(i).isNemesis()
-                    && events.get(i).value() instanceof Map<?, ?> step
-                    && step.containsKey("fault")) {
-                return new History(Step.Phase.END.toString().equals(step.get("phase")) ? events.subList(0, i) : events);
-            }
-        }
-        return new History(events);
     }
 
     /** The number of starts and ends of faults. It is lower than planned if the run ended early. */
@@ -108,6 +104,14 @@ public final class Examination {
         return missing.isEmpty() ? new Verdict.Valid("as planned") : new Verdict.Unknown(reason + missing);
     }
 
+    /** Whether all servers have lost power at once. After the loss of one replica, the others can hide a missing fsync. */
+    public static boolean hadPowerLoss(TestSpec spec, Schedule schedule, Predicate<String> hasStruck) {
+        return schedule.steps().stream()
+                .anyMatch(step -> step.fault() instanceof Fault.PowerLoss(var target)
+                        && (target.equals(Target.Group.ALL) || spec.nodes() == 1)
+                        && hasStruck.test(step.nemesis()));
+    }
+
     /** The first verdict that is not good; the first one if both are good. */
     public static Verdict both(Verdict first, Verdict second) {
         return !(first instanceof Verdict.Valid) || second instanceof Verdict.Valid ? first : second;
@@ -126,6 +130,26 @@ public final class Examination {
             throw new IllegalStateException(
                     checker.name() + " does not fit the operations of the clients: " + wrong.getMessage(), wrong);
         }
+    }
+
+    /** The places of the last operation since everything was healed, if it has not succeeded; otherwise none. */
+    public static List<Integer> lastUnserved(History history) {
+        long healed = placeOfLastHealing(history);
+        return history.operations().reversed().stream()
+                .limit(1)
+                .filter(operation -> operation.invokedAt() > healed && operation.outcome() != EventType.OK)
+                .map(operation -> (int) operation.invokedAt())
+                .toList();
+    }
+
+    /** The number of events if the faults were never healed. */
+    private static long placeOfLastHealing(History history) {
+        List<Event> events = history.events();
+        return IntStream.range(0, events.size())
+                .filter(at ->
+                        events.get(at).isNemesis() && events.get(at).function().equals("heal"))
+                .max()
+                .orElse(events.size());
     }
 
     /** Why the operations at the end of a history did not succeed, after a colon; empty if they only timed out. */

@@ -8,6 +8,7 @@ import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Invocation;
 import io.raftkv.jepsen.workload.internal.NotDoneException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -20,6 +21,9 @@ public final class Recorder {
 
     /** The error of an operation whose client has stopped waiting. */
     static final String TIMEOUT = "timed out";
+
+    /** The observation that a violation has ended a simulated run. Its text is the name of the check. */
+    public static final String VIOLATION = "violation";
 
     private final LongSupplier clock;
     private final List<Event> events = new ArrayList<>();
@@ -71,6 +75,22 @@ public final class Recorder {
     public void fault(Step step) {
         Map<String, String> value = Map.of("phase", step.phase().toString(), "fault", step.faultText());
         add(new Event(clock.getAsLong(), Event.NEMESIS, EventType.INFO, step.nemesis(), null, value, null));
+    }
+
+    /** Adds to the latest start or end of a fault what it has done, which is known only after its injection. */
+    public synchronized void describeFault(String effect) {
+        for (int at = events.size() - 1; at >= 0; at--) {
+            Event event = events.get(at);
+            if (event.isNemesis() && event.value() instanceof Map<?, ?> step) {
+                var value = new LinkedHashMap<Object, Object>(step);
+                value.put("effect", effect);
+                events.set(
+                        at,
+                        new Event(
+                                event.timeNanos(), Event.NEMESIS, EventType.INFO, event.function(), null, value, null));
+                return;
+            }
+        }
     }
 
     /**

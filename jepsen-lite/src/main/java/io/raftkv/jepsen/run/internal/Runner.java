@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.run.internal;
 
+import io.raftkv.jepsen.checker.DurabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult;
@@ -25,10 +26,19 @@ public final class Runner {
             if (world.setUp(findings) && world.attempt(steps, findings)) {
                 Verdict happened = Examination.happened(world.history(), plan.schedule(), world::hasStruck);
                 world.judge(Examination.both(happened, Examination.asPlanned(plan, world.idleClients())), findings);
+                if (!Examination.hadPowerLoss(plan.spec(), plan.schedule(), world::hasStruck)) {
+                    findings.replaceAll(Runner::withoutPowerLoss);
+                }
             }
         } finally {
             world.tearDown(findings);
         }
         return new TestResult(plan.spec(), plan.schedule(), world.history(), findings);
+    }
+
+    private static Finding withoutPowerLoss(Finding finding) {
+        return finding.check().equals(DurabilityChecker.NAME) && finding.verdict() instanceof Verdict.Valid(var text)
+                ? new Finding(finding.check(), new Verdict.Valid(text + "; power loss was not tested"))
+                : finding;
     }
 }

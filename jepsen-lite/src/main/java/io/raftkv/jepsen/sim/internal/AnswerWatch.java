@@ -71,10 +71,12 @@ final class AnswerWatch {
     private final Simulation simulation;
     private final SimulatedCluster<?> cluster;
     private final StablePeriod stable;
+    private final AcknowledgedWrites acknowledged;
     private final Map<RaftNode<?>, Waiting> servers = new LinkedHashMap<>();
     private @Nullable MissedAnswer first;
 
-    AnswerWatch(Simulation simulation, SimulatedCluster<?> cluster) {
+    AnswerWatch(Simulation simulation, SimulatedCluster<?> cluster, AcknowledgedWrites acknowledged) {
+        this.acknowledged = acknowledged;
         this.simulation = simulation;
         this.cluster = cluster;
         this.stable = new StablePeriod(simulation, cluster);
@@ -103,6 +105,9 @@ final class AnswerWatch {
             waiting.oldestSince = simulation.now();
         }
         waiting.operations.add(asked);
+        if (!asked.isRead) {
+            acknowledged.follow(server.raft(), process, invoked, answer);
+        }
         var unused = answer.whenComplete((value, failure) -> {
             if (waiting.operations.getFirst().equals(asked)) {
                 waiting.oldestSince = simulation.now();
@@ -167,7 +172,7 @@ final class AnswerWatch {
         return servers.values().stream().allMatch(waiting -> waiting.operations.isEmpty());
     }
 
-    /** The verdict, after the servers have had {@link Recovery#LIMIT} without faults to settle. */
+    /** The verdict, after the servers have had {@link SimulationProbe#LIMIT} without faults to settle. */
     Verdict verdict(History history) {
         MissedAnswer missed = first != null ? first : unanswered().orElse(null);
         if (missed == null) {

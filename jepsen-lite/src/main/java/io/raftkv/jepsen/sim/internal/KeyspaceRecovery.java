@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * may remain. All groups must then quiesce, and must elect new leaders by themselves when the machine of a leader is cut
  * off.
  *
- * @param await is {@link Recovery#await}
+ * @param await is {@link SimulationProbe#await}
  */
 record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicate<BooleanSupplier> await) {
 
@@ -51,7 +51,8 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
     Verdict run() {
         if (!await.test(() -> flaw().isEmpty())) {
             Flaw flaw = flaw().orElseThrow();
-            return violation(new Flaw(flaw.kind(), Recovery.LIMIT.toSeconds() + " s after the faults, " + flaw.text()));
+            return violation(
+                    new Flaw(flaw.kind(), SimulationProbe.LIMIT.toSeconds() + " s after the faults, " + flaw.text()));
         }
         return differentStores()
                 .or(this::neverAtRest)
@@ -199,7 +200,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
     /** Waits until all groups rest at the same time, and are still as they should be. */
     private Optional<Flaw> neverAtRest() {
         var unused = await.test(() -> restless().isEmpty() && flaw().isEmpty());
-        String text = " got no request for " + Recovery.LIMIT.toSeconds() + " s, and did not quiesce";
+        String text = " got no request for " + SimulationProbe.LIMIT.toSeconds() + " s, and did not quiesce";
         return flaw().or(() -> restless().map(keyspace -> new Flaw("no rest", nameOf(keyspace) + text)));
     }
 
@@ -233,7 +234,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
         var cut = new Fault.Partition(CUTS.get(random.nextInt(CUTS.size())), List.of(new Target.Server(machine)));
         // Waiting for replacements takes long, so only some runs do it.
         boolean mustReplace = cut.kind() == PartitionKind.PARTITION_ONE && members.isMajority(id -> id != machine);
-        String limit = " within " + Recovery.LIMIT.toSeconds() + " s of '" + cut.text() + "'";
+        String limit = " within " + SimulationProbe.LIMIT.toSeconds() + " s of '" + cut.text() + "'";
         injector.inject(cut);
         Optional<Flaw> flaw = firstThatNever(able, keyspace -> hasLeaderBeside(keyspace, machine))
                 .map(name -> new Flaw("no leader", name + " was idle, and elected no new leader" + limit))

@@ -7,16 +7,17 @@ import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.sim.internal.TraceRecording;
 import io.raftkv.server.state.RequestText;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Tells what happened in a simulated run by repeating it, once for each part that is asked for. */
 public final class RepeatedRun implements RunTrace {
 
-    /** A recording has at most about this many events, the last ones, so that a report stays small. */
+    /** A recording has at most about this many events, the first and the last ones, so that a report stays small. */
     private static final int MAX_EVENTS = 10_000;
 
     private final Consumer<Trace> again;
@@ -49,26 +50,37 @@ public final class RepeatedRun implements RunTrace {
     @Override
     public String recording(long from, long to, Recording.Heading heading, List<Trace.Event> notes) {
         List<Trace.Event> steps = events(from, to);
-        long begin = from;
-        if (steps.size() > MAX_EVENTS) {
-            // Once more, because a recording must begin with the states of the servers.
-            begin = steps.get(steps.size() - MAX_EVENTS).time();
-            steps = events(begin, to);
-        }
         if (steps.stream().noneMatch(Trace.Event.Started.class::isInstance)) {
             return ""; // no server did anything
+        } else if (steps.size() <= MAX_EVENTS) {
+            return TraceRecording.of(heading, merged(steps.stream(), notes, from, to), new RequestText());
         }
-        var all = new ArrayList<>(steps);
-        if (begin > from) {
-            all.addFirst(new Trace.Event.Note(begin, "Earlier events are left out, so that this file stays small."));
-        }
-        for (Trace.Event note : notes) {
-            if (note.time() >= begin && note.time() <= to) {
-                all.add(note);
-            }
-        }
-        all.sort(Comparator.comparingLong(Trace.Event::time));
-        return TraceRecording.of(heading, all, new RequestText());
+        long gap = steps.get(MAX_EVENTS / 2).time();
+        long begin = Math.max(gap, steps.get(steps.size() - MAX_EVENTS / 2).time());
+        // Faults, starts and ends stay in the gap. The last part is repeated, because it must begin with the states of
+        // the servers.
+        Stream<Trace.Event> first = steps.stream()
+                .filter(event -> event.time() < gap
+                        || (event.time() < begin
+                                && (event instanceof Trace.Event.Note
+                                        || event instanceof Trace.Event.Started
+                                        || event instanceof Trace.Event.Ended)));
+        return TraceRecording.of(
+                heading,
+                merged(first, notes, from, begin - 1),
+                String.format(
+                        Locale.ROOT,
+                        "The steps from %.3f s to %.3f s are left out, so that this file stays small.",
+                        gap / 1e9,
+                        begin / 1e9),
+                merged(events(begin, to).stream(), notes, begin, to),
+                new RequestText());
+    }
+
+    private static List<Trace.Event> merged(Stream<Trace.Event> steps, List<Trace.Event> notes, long from, long to) {
+        return Stream.concat(steps, notes.stream().filter(note -> note.time() >= from && note.time() <= to))
+                .sorted(Comparator.comparingLong(Trace.Event::time))
+                .toList();
     }
 
     private List<Trace.Event> events(long from, long to) {

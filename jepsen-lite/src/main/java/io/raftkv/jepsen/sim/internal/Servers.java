@@ -68,7 +68,7 @@ interface Servers<A extends Invocation> {
      * Waits until further groups on these servers have recovered, without a request. Null if they have;
      * unknown if all have but those that no server could save.
      *
-     * @param await is {@link Recovery#await}
+     * @param await is {@link SimulationProbe#await}
      */
     default @Nullable Verdict settle(Predicate<BooleanSupplier> await) {
         return null;

@@ -69,9 +69,10 @@ public final class SimulatedRun<A extends Invocation> {
     private final Generator<A> generator;
     private final FaultInjector injector;
     private final ActiveFaults active;
-    private final Recovery recovery;
+    private final SimulationProbe recovery;
     private final Recorder recorder;
     private final AnswerWatch answers;
+    private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
     private final RandomGenerator hints;
     private final List<SimulatedClient<A>> clients = new ArrayList<>();
     private final ClientNetwork clientNetwork;
@@ -94,9 +95,9 @@ public final class SimulatedRun<A extends Invocation> {
         this.injector = new FaultInjector(simulation, cluster());
         this.active = new ActiveFaults(cluster(), simulation::now);
         this.clientNetwork = new ClientNetwork(simulation);
-        this.recovery = new Recovery(simulation, this.servers, injector);
+        this.recovery = new SimulationProbe(simulation, this.servers, injector, new LastRequests());
         this.recorder = new Recorder(simulation::now);
-        this.answers = new AnswerWatch(simulation, cluster());
+        this.answers = new AnswerWatch(simulation, cluster(), acknowledged);
     }
 
     /** Creates a run with complete key-value servers of a build. */
@@ -258,6 +259,7 @@ public final class SimulatedRun<A extends Invocation> {
         recorder.fault(step);
         answers.disturb();
         active.apply(step).forEach(this::carryOut);
+        active.effectOf(step).ifPresent(recorder::describeFault);
     }
 
     private void carryOut(Step step) {
@@ -359,21 +361,31 @@ public final class SimulatedRun<A extends Invocation> {
      * Collects the findings of a course of actions. If a broken guarantee of Raft, or a server that does not start,
      * ends it early, that is the last finding. So is any other exception that a server throws.
      */
-    public static List<Finding> findings(Consumer<List<Finding>> course) {
+    public List<Finding> findings(Consumer<List<Finding>> course) {
         var findings = new ArrayList<Finding>();
         try {
             course.accept(findings);
         } catch (AssertionError broken) {
-            findings.add(Thrown.finding(broken));
+            findings.add(findingOf(broken));
         } catch (RuntimeException thrown) {
-            findings.add(Thrown.finding(thrown));
+            findings.add(ending(Thrown.finding(thrown)));
         }
         return findings;
     }
 
     /** The finding about what {@link #pass} has thrown: a broken guarantee, or a server that has stopped. */
-    public static Finding findingOf(AssertionError broken) {
-        return Thrown.finding(broken);
+    public Finding findingOf(AssertionError broken) {
+        Finding finding = Thrown.finding(broken);
+        return ending(
+                broken instanceof Guarantees.Broken guarantee && finding.verdict() instanceof Verdict.Invalid violation
+                        ? new Finding(finding.check(), acknowledged.withLost(violation, guarantee.lost(), history()))
+                        : finding);
+    }
+
+    /** Records when the run has ended, which may be long after the last operation. */
+    private Finding ending(Finding violation) {
+        recorder.observed(Recorder.VIOLATION, violation.check());
+        return violation;
     }
 
     /**
@@ -407,50 +419,36 @@ public final class SimulatedRun<A extends Invocation> {
     }
 
     public Verdict checkRecovery() {
-        Verdict refusal = recovery.serviceWithoutOne();
-        if (refusal != null) {
-            return refusal;
+        return recovery.check();
+    }
+
+    private final class LastRequests implements SimulationProbe.Clients {
+        @Override
+        public History history() {
+            return recorder.history();
         }
-        long recoveryBegan = simulation.now();
-        if (!recovery.await(
-                () -> clients.stream().noneMatch(client -> client.process().waits()) && recovery.membersAgree())) {
-            if (recovery.hasLostTooMuch()) {
-                return Recovery.LOST_TOO_MUCH;
+
+        @Override
+        public boolean areIdle() {
+            return clients.stream().noneMatch(client -> client.process().waits());
+        }
+
+        @Override
+        public String readFinally(List<Long> members) {
+            settings = RunSettings.USUAL;
+            // Damage may be found as late as now, and the server then gets another id.
+            var reader = client(
+                    clients.size(),
+                    clients.size(),
+                    () -> members.stream().map(cluster()::identityOf).toList());
+            for (A read : generator.finalReads()) {
+                if (!recovery.await(reader.untilItSucceeds(read))) {
+                    return ", where a " + read.function() + " kept failing" + Examination.lastError(history())
+                            + servers.whyUnserved(read);
+                }
             }
-            return new Verdict.Invalid(
-                    Recovery.LIMIT.toSeconds() + " s after the last fault was healed the members had not"
-                            + " agreed on a leader and one log; leaders: "
-                            + cluster().leaders() + recovery.laggardsInLines(),
-                    Set.of("no agreement"),
-                    List.of());
+            return "";
         }
-        double seconds = (simulation.now() - recoveryBegan) / 1e9;
-        List<Long> members = recovery.members();
-        Verdict ofOtherGroups = servers.settle(recovery::await);
-        if (ofOtherGroups instanceof Verdict.Invalid) {
-            return ofOtherGroups;
-        }
-        settings = RunSettings.USUAL;
-        // Damage may be found as late as now, and the server then gets another id.
-        var reader = client(
-                clients.size(),
-                clients.size(),
-                () -> members.stream().map(cluster()::identityOf).toList());
-        for (A read : generator.finalReads()) {
-            if (!recovery.await(reader.untilItSucceeds(read))) {
-                return new Verdict.Invalid(
-                        "a final " + read.function() + " did not succeed within " + Recovery.LIMIT.toSeconds()
-                                + " s, with every server running" + Examination.lastError(history())
-                                + servers.whyUnserved(read),
-                        Set.of("no final read"),
-                        List.of());
-            }
-        }
-        refusal = recovery.service();
-        refusal = refusal != null ? refusal : ofOtherGroups;
-        return refusal != null
-                ? refusal
-                : new Verdict.Valid("%.1f s after the last fault was healed all members agreed".formatted(seconds));
     }
 
     /**

@@ -49,7 +49,6 @@ final class AttachedClient implements AutoCloseable {
     private boolean isClosed;
     private volatile boolean hasConnected;
     private volatile boolean hasAnswered;
-    private volatile boolean hasSucceeded;
     private volatile String lastFailure = "";
 
     private record Connection(ExecutorService thread, CompletableFuture<SystemClient> client, AtomicBoolean isNew) {}
@@ -74,11 +73,6 @@ final class AttachedClient implements AutoCloseable {
     /** Whether it has ever answered, if only with {@code info}, instead of hanging, dying or throwing. */
     boolean hasAnswered() {
         return hasAnswered;
-    }
-
-    /** Whether it has ever answered {@code ok}. */
-    boolean hasSucceeded() {
-        return hasSucceeded;
     }
 
     /** Why it was last replaced; empty if never. */
@@ -107,9 +101,6 @@ final class AttachedClient implements AutoCloseable {
                     .get(limit.toNanos(), TimeUnit.NANOSECONDS);
             Reply reply = replyOf(request, answer);
             hasAnswered = true;
-            if (reply.answer() != null) {
-                hasSucceeded = true;
-            }
             return reply;
         } catch (ExecutionException failed) {
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);

@@ -4,14 +4,11 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.node.internal.NodeRequest;
 import io.raftkv.jepsen.node.internal.NodeRequest.Reply;
 import io.raftkv.jepsen.process.HarnessException;
-import io.raftkv.jepsen.run.TestResult.Finding;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Judges from the answers of their clients whether the servers of a described system took part in a run, and in its faults. */
 final class ServerAnswers {
@@ -51,13 +48,9 @@ final class ServerAnswers {
         return reply;
     }
 
-    /**
-     * Unknown, or valid with a warning; empty if there is nothing to say.
-     *
-     * @param answeredFinalReads the names of the servers that have done so
-     */
-    Optional<Verdict> verdict(Set<String> answeredFinalReads) {
-        return untested().or(this::unreached).or(() -> warning(answeredFinalReads));
+    /** Unknown if some server took no part in the run; otherwise empty. */
+    Optional<Verdict> verdict() {
+        return untested().or(this::unreached);
     }
 
     private Optional<Verdict> untested() {
@@ -79,29 +72,6 @@ final class ServerAnswers {
                         names -> new Verdict.Unknown(
                                 "no client has sent anything to " + String.join(", ", names)
                                         + ", so what is answered there was not tested; connect each client to its own ${address} and ${port}"));
-    }
-
-    /** Many systems serve only at their leader, so a server that refuses everything is no reason to fail. */
-    private Optional<Verdict> warning(Set<String> answeredFinalReads) {
-        var never = serversWithout(AttachedClient::hasSucceeded);
-        var noMore = serversWithout(
-                client -> never.contains(client.server()) || answeredFinalReads.contains(client.server()));
-        String text = Stream.of(
-                        never.isEmpty() ? "" : String.join(", ", never) + " never answered ok" + lastFailureAt(never),
-                        noMore.isEmpty() ? "" : String.join(", ", noMore) + " did not answer the final reads")
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("; "));
-        return text.isEmpty() ? Optional.empty() : Optional.of(Finding.warning(text));
-    }
-
-    /** In parentheses; empty if no client of these servers was ever replaced. */
-    private String lastFailureAt(List<String> some) {
-        return clients.stream()
-                .filter(client ->
-                        some.contains(client.server()) && !client.lastFailure().isEmpty())
-                .findFirst()
-                .map(client -> " (" + client.server() + ": " + client.lastFailure() + ")")
-                .orElse("");
     }
 
     /** The servers of which no client has a property, in their order. */

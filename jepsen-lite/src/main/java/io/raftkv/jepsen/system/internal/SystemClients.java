@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -30,10 +31,19 @@ import java.util.random.RandomGenerator;
  *
  * <p>With {@code lin-kv}, two clients of each server only read. They wait while their server is paused and ask just before
  * it resumes, when a deposed leader is most likely to give a stale answer.
+ *
+ * <p>If only the leader answers, the clients of a server that keeps refusing ask seldom, and those of the others do all the work. So
+ * requests find each new leader, and still reach one that is cut off and does not know it.
  */
 final class SystemClients {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);
+
+    /** So many requests in a row do not fail at a leader, although most comparisons do. */
+    private static final int REFUSALS_OF_FOLLOWER = 8;
+
+    /** The clients of a follower use one turn of so many. */
+    private static final int TURNS_PER_REQUEST = 10;
 
     private final SystemWorld world;
     private final Plan plan;
@@ -45,6 +55,9 @@ final class SystemClients {
     private final TimedLog clientLog;
 
     private final AtomicLong turns = new AtomicLong();
+
+    /** For each server, the requests since its last success. */
+    private final AtomicIntegerArray refusals;
 
     /** Client {@code i} stays with server {@code i} modulo their number. There is at least one for each server. */
     private final List<AttachedClient> clients = new ArrayList<>();
@@ -58,6 +71,7 @@ final class SystemClients {
         this.clientLog = new TimedLog(machines.secrets()::hide);
         this.servers = servers;
         TestSpec spec = plan.spec();
+        this.refusals = new AtomicIntegerArray(spec.nodes());
         for (int number = 0; number < Math.max(spec.clients(), spec.nodes()); number++) {
             ServerLocation server = machines.places().get(number % spec.nodes());
             var client = new AttachedClient(
@@ -120,11 +134,27 @@ final class SystemClients {
     void performNext(int client, ClientProcess process, RandomGenerator random) {
         // A deposed leader answers wrongly only just after a pause, and only to a request that is younger
         // than its successor's writes. So readers keep their connections, and ask just before it resumes.
-        while (onlyReads(client)
-                && servers.table().isPaused(client % plan.spec().nodes() + 1)) {
+        int server = client % plan.spec().nodes();
+        while (onlyReads(client) && servers.table().isPaused(server + 1)) {
+            refusals.set(server, 0);
             Poll.pause(BETWEEN_LOOKS);
         }
-        perform(client, process, next(client, random));
+        for (int left = requestsOfTurn(server, random); left > 0; left--) {
+            EventType outcome = perform(client, process, next(client, random));
+            refusals.updateAndGet(server, count -> outcome == EventType.OK ? 0 : count + 1);
+            if (outcome == EventType.INFO) {
+                break; // each further one could take a whole timeout, too
+            }
+        }
+    }
+
+    private int requestsOfTurn(int server, RandomGenerator random) {
+        if (!world.system().isLeaderOnly()) {
+            return 1;
+        } else if (refusals.get(server) < REFUSALS_OF_FOLLOWER) {
+            return plan.spec().nodes();
+        }
+        return random.nextInt(TURNS_PER_REQUEST) == 0 ? 1 : 0;
     }
 
     /**

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param ready null if only the answer to a client shows that
  * @param bootstrap runs once, when all servers are ready; may be empty
  * @param leader null if the tester cannot know who leads
+ * @param isLeaderOnly whether only the leader answers clients
  * @param client empty if the file has none
  * @param version prints the version of the server; may be empty
  * @param timeout how long a client may take for a request
@@ -56,6 +57,7 @@ public record SystemDescription(
         @Nullable Probe ready,
         List<String> bootstrap,
         @Nullable Probe leader,
+        boolean isLeaderOnly,
         List<String> client,
         List<String> version,
         Duration timeout,
@@ -160,6 +162,7 @@ public record SystemDescription(
         return new NodeProgram(
                 List.of(file.toString()),
                 false,
+                isLeaderOnly,
                 1,
                 Latency.NONE,
                 faultInterval,
@@ -168,7 +171,8 @@ public record SystemDescription(
                 0,
                 0,
                 NodeProgram.TXN_LENGTH,
-                0);
+                0,
+                1);
     }
 
     /** The usual test of this system with some faults. */

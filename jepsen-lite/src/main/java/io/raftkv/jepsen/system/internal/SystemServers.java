@@ -268,7 +268,8 @@ final class SystemServers implements ServerProcesses {
         if (!hasStopped && !processes.isEmpty()) {
             log(id).add("stop: killed, because it had not stopped gracefully; the limit is " + TO_STOP.toSeconds()
                     + " s");
-            table.addWarning(place(id).name() + " did not stop gracefully, and was killed");
+            table.addDoubt(place(id).name()
+                    + " did not stop gracefully, and was killed; look for a hang in its log, or correct stop");
         }
         kill(id);
         processes.forEach(process -> judgeStop(id, process));
@@ -284,7 +285,8 @@ final class SystemServers implements ServerProcesses {
             table.addCrash(name + " crashed with " + process.crashSignal().get() + " when it was asked to stop"
                     + log(id).end(10));
         } else if (status != 0 && process.signal() == 0) {
-            table.addWarning(name + " ended with exit status " + status + " when it was asked to stop");
+            table.addDoubt(name + " ended with exit status " + status
+                    + " when it was asked to stop, which may be a crash; read its log");
         }
     }
 
@@ -372,7 +374,8 @@ final class SystemServers implements ServerProcesses {
         if (requireNonNull(latest.get(id)).mayExit().get()) {
             log(id).add("ended with exit status " + exitCode + ", which its fault allows");
             if (exitCode != 0 || !reserved.contains(id)) {
-                table.addWarning(place(id).name() + " ended with exit status " + exitCode + ", which its fault allows");
+                table.addAllowedExit(
+                        place(id).name() + " ended with exit status " + exitCode + ", which its fault allows");
             }
             return Optional.empty();
         }

@@ -22,6 +22,7 @@ import io.raftkv.jepsen.real.RunTimer;
 import io.raftkv.jepsen.real.ServerProcesses;
 import io.raftkv.jepsen.real.Target;
 import io.raftkv.jepsen.real.TargetFaults;
+import io.raftkv.jepsen.recovery.RecoveryProbe.Duty;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult.Finding;
@@ -44,7 +45,7 @@ final class SystemTarget implements Target {
     private final Consumer<String> progress;
     private final NodeWorkload workload;
     private final SystemClients clients;
-    private final SystemRecovery recovery;
+    private final SystemProbe recovery;
     private String version = "";
     private final SystemMachines machines;
     private final SystemServers servers;
@@ -78,7 +79,8 @@ final class SystemTarget implements Target {
                 names -> run.recorder().observed("leaders", names));
         temp.atEnd(servers.table()::close);
         this.clients = new SystemClients(world, run, workload, machines, servers);
-        this.recovery = new SystemRecovery(run, workload, servers, clients);
+        this.recovery = new SystemProbe(
+                run, workload, servers, clients, system.isLeaderOnly() ? Duty.LEADER_ONLY : Duty.EXPECTED_OF_ALL);
         this.operator = new OperatorFaults(system, servers, run);
         this.monitor = new MajorityMonitor(servers, operator::affects, run);
         this.faults = new SystemFaults(world, run, servers, machines.disks(), operator, monitor);
@@ -159,8 +161,7 @@ final class SystemTarget implements Target {
 
     @Override
     public boolean hasWrites(History part) {
-        return NodeRequest.hasWritten(part)
-                || part.events().stream().noneMatch(event -> NodeRequest.writes(event.function(), event.value()));
+        return NodeRequest.hasWrittenIfAsked(part);
     }
 
     @Override

@@ -122,7 +122,7 @@ class HtmlReportTest {
         for (String section : List.of("rate", "latency")) {
             Element drawing = section(page, section);
             assertThat(texts(drawing, "fault-label"))
-                    .containsExactly("partition-one S1", "clock-drift S2", "kill S3", "pause S1", "heal");
+                    .containsExactly("partition-one S1", "⚠ clock-drift S2", "kill S3", "pause S1", "heal");
             // Healing is a moment: a line, and no band.
             assertThat(classes(drawing, "fault-band")).hasSize(4);
         }

@@ -6,7 +6,12 @@ import static io.raftkv.jepsen.history.EventType.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.report.MadeUpRun;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Availability between the starts and ends of faults. */
@@ -43,7 +48,7 @@ class PhaseTest {
                 .fault(100, "kill", "end", "S1");
 
         assertThat(Phase.of(PlottedRun.of(run.history())))
-                .extracting(Phase::operations, Phase::ok)
+                .extracting(Phase::operations, Phase::served)
                 .containsExactly(tuple(2L, 2L), tuple(3L, 1L));
     }
 
@@ -67,6 +72,29 @@ class PhaseTest {
         var run = MadeUpRun.empty().operation(0, 100, 0, INFO);
 
         assertThat(Phase.of(PlottedRun.of(run.history()))).containsExactly(new Phase(0, 100, "", 1, 0, 100));
+    }
+
+    @Test
+    void neitherTheStartUpNorATimeWithoutRequestsIsAGap() {
+        var run = MadeUpRun.empty().operation(0, 900, 0, OK).operation(2000, 2010, 0, OK);
+
+        assertThat(Phase.of(PlottedRun.of(run.history())))
+                .extracting(Phase::longestGapNanos)
+                .containsExactly(10L);
+    }
+
+    @Test
+    void failedComparisonIsServedUnlessOtherOperationsFailLikeIt() {
+        var events = new ArrayList<Event>();
+        for (String end : List.of("cas differs", "cas S1 is down", "write S2 is down")) {
+            String[] words = end.split(" ", 2);
+            events.add(new Event(events.size(), 0, EventType.INVOKE, words[0], "x", 1L, null));
+            events.add(new Event(events.size(), 0, FAIL, words[0], "x", 1L, words[1]));
+        }
+
+        assertThat(Phase.of(PlottedRun.of(new History(events))))
+                .extracting(Phase::served)
+                .containsExactly(1L);
     }
 
     @Test

@@ -64,6 +64,18 @@ class ReportServerTest {
     }
 
     @Test
+    void directoryOfOneReportShowsThatReport() throws Exception {
+        try (var server = ReportServer.start(store.resolve("second"), 0)) {
+            assertThat(get(server, "").body()).contains("nothing was checked");
+
+            HtmlReport.write(MadeUpRun.withViolation(), store.resolve("second/shrunk"));
+
+            assertThat(get(server, "").body()).contains("2 reports", "href=\"./index.html\"");
+            assertThat(get(server, "index.html").body()).contains("nothing was checked");
+        }
+    }
+
+    @Test
     void servesTheOverviewAndTheReports() throws Exception {
         try (var server = ReportServer.start(store, 0)) {
             assertThat(get(server, "").body()).contains("2 reports");

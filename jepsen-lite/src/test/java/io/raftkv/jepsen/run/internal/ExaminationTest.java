@@ -19,14 +19,14 @@ class ExaminationTest {
     void requestsAfterTheEndOfTheLastFaultWereNotUnderFaults() {
         var history = new History(List.of(START, write(0), END, write(1), HEAL));
 
-        assertThat(Examination.untilFaultsEnded(history).events()).containsExactly(START, write(0));
+        assertThat(Rounds.untilFaultsEnded(history).events()).containsExactly(START, write(0));
     }
 
     @Test
     void faultWithoutAnEndLastsUntilEverythingIsHealed() {
         var history = new History(List.of(START, write(0), HEAL, write(1)));
 
-        assertThat(Examination.untilFaultsEnded(history).events()).containsExactly(START, write(0));
+        assertThat(Rounds.untilFaultsEnded(history).events()).containsExactly(START, write(0));
     }
 
     private static Event nemesis(String name, Map<String, String> step) {

@@ -47,7 +47,7 @@ class AnswerWatchTest {
         var servers = new SimulatedServers(simulation, 3, Build.CORRECT, SimulatedRun.usualTrace());
         servers.heal();
         var cluster = servers.cluster();
-        var watch = new AnswerWatch(simulation, cluster);
+        var watch = new AnswerWatch(simulation, cluster, new AcknowledgedWrites());
         var answer = new CompletableFuture<Void>();
         watch.start();
         watch.follow(cluster.node(1), 0, operation, 0, answer);

@@ -84,7 +84,8 @@ public final class Figure3 {
             throw new GuaranteeBroken(
                     "Log Matching",
                     "server " + server + " stores " + describe(entry) + ", but server " + first.server()
-                            + " stored a different one: " + describe(first.entry()));
+                            + " stored a different one: " + describe(first.entry()),
+                    entry.position());
         }
     }
 
@@ -100,7 +101,8 @@ public final class Figure3 {
                 throw new GuaranteeBroken(
                         "Leader Completeness",
                         "server " + server + " leads term " + term + " without " + describe(known.position())
-                                + ", which server " + known.server() + " committed in term " + known.term());
+                                + ", which server " + known.server() + " committed in term " + known.term(),
+                        known.position());
             }
         }
     }
@@ -118,7 +120,8 @@ public final class Figure3 {
             throw new GuaranteeBroken(
                     "State Machine Safety",
                     "server " + server + " commits " + describe(position) + ", but server " + first.server()
-                            + " committed " + describe(first.position()));
+                            + " committed " + describe(first.position()),
+                    first.position());
         }
     }
 
@@ -151,7 +154,8 @@ public final class Figure3 {
             throw new GuaranteeBroken(
                     "State Machine Safety",
                     "server " + server + " applies " + describe(entry) + ", but server " + first.server()
-                            + " applied a different one: " + describe(first.entry()));
+                            + " applied a different one: " + describe(first.entry()),
+                    first.entry().position());
         }
         requireCommitted(server, "applies", entry.position());
     }
@@ -162,6 +166,20 @@ public final class Figure3 {
                     "State Machine Safety",
                     "server " + server + " " + action + " " + describe(position) + ", which no server has committed");
         }
+    }
+
+    /** The committed entries from this one on, as far as a server has reported them; none if it is not committed. */
+    public List<LogEntry> committedFrom(LogPosition first) {
+        var entries = new ArrayList<LogEntry>();
+        boolean hasBegun = false;
+        for (Committed known : committed) {
+            hasBegun |= known.position().equals(first);
+            Stored found = stored.get(known.position());
+            if (hasBegun && found != null) {
+                entries.add(found.entry());
+            }
+        }
+        return entries;
     }
 
     /** How many entries are known to be committed by any server. */

@@ -1,5 +1,7 @@
 package io.raftkv.raft.world;
 
+import io.raftkv.raft.core.LogPosition;
+
 /** Thrown when the servers of a {@link World} have broken a guarantee that a cluster must always keep. */
 public final class GuaranteeBroken extends IllegalStateException {
 
@@ -8,10 +10,22 @@ public final class GuaranteeBroken extends IllegalStateException {
     private final String guarantee;
     private final String what;
 
+    private final transient LogPosition position;
+
     GuaranteeBroken(String guarantee, String what) {
+        this(guarantee, what, LogPosition.ORIGIN);
+    }
+
+    GuaranteeBroken(String guarantee, String what, LogPosition position) {
         super(guarantee + " is broken: " + what);
         this.guarantee = guarantee;
         this.what = what;
+        this.position = position;
+    }
+
+    /** The entry that a server lacks or has replaced; the origin if the violation is of another kind. */
+    public LogPosition position() {
+        return position;
     }
 
     /** What the servers did. */

@@ -21,12 +21,25 @@ public final class Guarantees {
     public static final class Broken extends AssertionError {
         private static final long serialVersionUID = 1;
 
+        private final transient List<LogEntry> lost;
+
         public Broken(String guarantee, String what) {
+            this(guarantee, what, List.of());
+        }
+
+        private Broken(String guarantee, String what, List<LogEntry> lost) {
             super(guarantee + " (P Figure 3) is violated: " + what);
+            this.lost = lost;
         }
 
         private Broken(String message) {
             super(message);
+            this.lost = List.of();
+        }
+
+        /** The committed entries that a server lacks or has replaced, in their order; empty if none is concerned. */
+        public List<LogEntry> lost() {
+            return lost;
         }
 
         /** The same violation, with the name of its group. */
@@ -78,11 +91,11 @@ public final class Guarantees {
     }
 
     /** A simulation is a test, so it reports a violation as an {@link AssertionError}. */
-    private static void translating(Runnable report) {
+    private void translating(Runnable report) {
         try {
             report.run();
         } catch (GuaranteeBroken broken) {
-            throw new Broken(broken.guarantee(), broken.what());
+            throw new Broken(broken.guarantee(), broken.what(), figure3.committedFrom(broken.position()));
         }
     }
 

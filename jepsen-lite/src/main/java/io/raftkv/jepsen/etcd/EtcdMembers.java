@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.etcd;
 
-import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
@@ -13,17 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Checks that a cluster of real processes recovers after everything is healed.
- *
- * @param limit for the agreement after the faults
+ * Asks the members of a cluster of real processes whether they agree and serve.
  */
-public record EtcdRecovery(EtcdServers servers, Duration limit) {
+public record EtcdMembers(EtcdServers servers) {
 
     /** Waits until newly started servers have a leader. A violation if one of them ends by itself, and unknown if they take too long. */
     Verdict awaitFirstLeader(Consumer<String> progress) {
@@ -56,62 +52,35 @@ public record EtcdRecovery(EtcdServers servers, Duration limit) {
                 + ProgressDeadline.ADVICE);
     }
 
-    /** Whether a condition holds within the usual limit, which is extended while the servers are busy. */
-    boolean await(BooleanSupplier condition) {
-        return Poll.untilPasses(
-                        Poll.LIMIT,
-                        servers.table()::isBusy,
-                        () -> condition.getAsBoolean() ? "" : "not yet",
-                        line -> {})
-                .isEmpty();
-    }
-
     /** Lets each server load the code for a write and a read, which on a busy machine takes longer than a client waits. */
     void warmUp() {
         for (long id : servers.ids()) {
-            var unused = serves(servers.endpoint(id));
+            var unused = refusalOf(id);
         }
     }
 
-    /** Waits until all servers run, follow one leader and have applied the same log. Nobody may write meanwhile. */
-    public Verdict awaitAgreement() {
-        long begun = System.nanoTime();
-        String disagreement = Poll.untilPasses(
-                limit,
-                servers.table()::isBusy,
-                () -> {
-                    servers.ids().forEach(servers::restart);
-                    var statuses = servers.statuses();
-                    return haveOneLeader(statuses) && haveAppliedTheSameLog(statuses)
-                            ? ""
-                            : describe(servers.ids(), statuses);
-                },
-                line -> {});
-        double seconds = (System.nanoTime() - begun) / 1e9;
-        return disagreement.isEmpty()
-                ? new Verdict.Valid("%.1f s after the last fault was healed all members agreed".formatted(seconds))
-                : new Verdict.Invalid(limit.toSeconds() + " s after the last fault was healed the members had not"
-                        + " agreed on a leader and one log: " + disagreement);
+    /** Waits until there is no {@link #disagreement}; returns the last one. */
+    public String awaitAgreement() {
+        return Poll.untilPasses(Poll.LIMIT, servers.table()::isBusy, this::disagreement, line -> {});
     }
 
-    /** Checks that every member completes a write, which changes nothing, and a read. */
-    Verdict everyMemberServes() {
-        for (long id : servers.ids()) {
-            if (!await(() -> serves(servers.endpoint(id)))) {
-                return new Verdict.Invalid("S" + id + " completed no write and read within " + Poll.LIMIT.toSeconds()
-                        + " s, with every server running");
-            }
-        }
-        return new Verdict.Valid("every member completed a write and a read");
+    /** Starts all servers. Empty if they follow one leader and have applied the same log. Nobody may write meanwhile. */
+    String disagreement() {
+        servers.ids().forEach(servers::restart);
+        var statuses = servers.statuses();
+        return haveOneLeader(statuses) && haveAppliedTheSameLog(statuses)
+                ? ""
+                : "the members had not agreed on a leader and one log: " + describe(servers.ids(), statuses);
     }
 
-    private static boolean serves(Endpoint member) {
-        try (var client = new KvClient(KvClientConfig.of(List.of(member)))) {
+    /** Why a member does not complete a write, which changes nothing, and a read; empty if it does. */
+    String refusalOf(long id) {
+        try (var client = new KvClient(KvClientConfig.of(List.of(servers.endpoint(id))))) {
             client.delete("nothing");
             client.get("nothing");
-            return true;
+            return "";
         } catch (KvException refused) {
-            return false;
+            return String.valueOf(refused.getMessage());
         }
     }
 

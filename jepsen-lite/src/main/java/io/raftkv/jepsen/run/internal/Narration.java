@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.etcd;
+package io.raftkv.jepsen.run.internal;
 
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.raft.sim.Fault;
@@ -12,12 +12,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Describes the faults of a run for a person who watches it. */
-final class Narration {
+public final class Narration {
 
     private Narration() {}
 
     /** One sentence for a step. {@code cut} has the links that are cut after it. */
-    static String of(Step step, Set<Link> cut) {
+    public static String of(Step step, Set<Link> cut) {
         return switch (step.fault()) {
             case Fault.Partition partition -> cut.isEmpty() ? "the partition cuts no link" : of(cut);
             case Fault.HealNetwork() -> cut.isEmpty() ? "the network is healed" : step.nemesis() + " ends; " + of(cut);
@@ -41,7 +41,7 @@ final class Narration {
     }
 
     /** Groups the senders by the servers that they cannot reach, and names a cut in both directions once. */
-    private static String of(Set<Link> cut) {
+    static String of(Set<Link> cut) {
         boolean isMutual = cut.stream().allMatch(link -> cut.contains(new Link(link.to(), link.from())));
         var receivers = cut.stream()
                 .collect(Collectors.groupingBy(

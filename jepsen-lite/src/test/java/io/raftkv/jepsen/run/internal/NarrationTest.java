@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.etcd;
+package io.raftkv.jepsen.run.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class EtcdRecoveryTest {
+class EtcdMembersTest {
     @Test
     void aDisagreementIsDescribedWithTheNamesOfTheServers() {
         var statuses = Map.of(1L, status(11, 11), 2L, status(12, 11), 3L, status(13, 0));
 
-        assertThat(EtcdRecovery.describe(List.of(1L, 2L, 3L, 4L), statuses).split("; "))
+        assertThat(EtcdMembers.describe(List.of(1L, 2L, 3L, 4L), statuses).split("; "))
                 .containsExactly(
                         "S1 leads in term 2, and has applied 8 of 9 entries",
                         "S2 follows S1 in term 2, and has applied 8 of 9 entries",

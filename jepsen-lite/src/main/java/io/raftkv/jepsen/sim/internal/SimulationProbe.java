@@ -1,6 +1,9 @@
 package io.raftkv.jepsen.sim.internal;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.recovery.Recovery;
+import io.raftkv.jepsen.recovery.RecoveryProbe;
 import io.raftkv.jepsen.sim.invariant.LaggingMembers;
 import io.raftkv.jepsen.sim.invariant.SmokeCheck;
 import io.raftkv.jepsen.workload.internal.NotDoneException;
@@ -24,22 +27,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a cluster after its last fault. A majority must be enough, whatever state the faults have left: so one server stays
- * away at first, and the others must serve. Then all members must agree and serve. A service must be prompt, under a leader
- * that stays.
+ * Reaches a simulated cluster after its last fault. Here a service must also be prompt, under a leader that stays. Random faults
+ * take one server out of service.
  */
-final class Recovery {
+final class SimulationProbe implements RecoveryProbe {
+
+    /** The clients of the run. */
+    interface Clients {
+        History history();
+
+        boolean areIdle();
+
+        /** Repeats each final read until it succeeds. Returns the end of a sentence about one that does not, or an empty text. */
+        String readFinally(List<Long> members);
+    }
 
     /** The time after the last fault within which all members must agree, and each must serve. */
     static final Duration LIMIT = Duration.ofSeconds(30);
 
     /** The verdict on a cluster that cannot recover, whatever its servers do. */
-    static final Verdict LOST_TOO_MUCH =
+    private static final Verdict LOST_TOO_MUCH =
             new Verdict.Unknown("half of the members or more have lost their data, so the cluster cannot recover");
 
     private static final Duration SUPERVISION = Duration.ofMillis(250);
@@ -56,9 +69,20 @@ final class Recovery {
     private final Simulation simulation;
     private final Servers<?> servers;
     private final FaultInjector injector;
+    private final Clients clients;
     private final RandomGenerator random;
+    private final List<Service> services = new ArrayList<>();
 
-    Recovery(Simulation simulation, Servers<?> servers, FaultInjector injector) {
+    /** The server that is out of service; 0 for none. */
+    private long absent;
+
+    /** The members when they had settled; empty before. */
+    private List<Long> settled = List.of();
+
+    private @Nullable Verdict ofOtherGroups;
+
+    SimulationProbe(Simulation simulation, Servers<?> servers, FaultInjector injector, Clients clients) {
+        this.clients = clients;
         this.simulation = simulation;
         this.servers = servers;
         this.injector = injector;
@@ -70,23 +94,87 @@ final class Recovery {
      * meanwhile, because its disk had failed, is restarted, or rebuilt if its data is damaged.
      */
     boolean await(BooleanSupplier condition) {
-        return await(condition, cluster().ids());
-    }
-
-    private boolean await(BooleanSupplier condition, List<Long> kept) {
         long end = simulation.now() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
-            if (simulation.now() >= end) {
+            if (simulation.now() > end) {
                 return false;
             }
-            simulation.runFor(SUPERVISION);
-            kept.stream().map(cluster()::identityOf).distinct().forEach(injector::restart);
+            pause(SUPERVISION);
         }
         return true;
     }
 
+    /** Performs the whole recovery. A further group that no server could save makes it unknown. */
+    Verdict check() {
+        Verdict verdict = new Recovery(this).check();
+        return verdict instanceof Verdict.Valid && ofOtherGroups != null ? ofOtherGroups : verdict;
+    }
+
+    @Override
+    public Duty duty() {
+        return Duty.PROMISED_BY_ALL;
+    }
+
+    @Override
+    public Limits limits() {
+        return new Limits(LIMIT, LIMIT, SUPERVISION);
+    }
+
+    @Override
+    public long now() {
+        return simulation.now();
+    }
+
+    @Override
+    public void pause(Duration time) {
+        simulation.runFor(time);
+        cluster().ids().stream()
+                .filter(id -> id != cluster().identityOf(absent))
+                .forEach(injector::restart);
+    }
+
+    @Override
+    public History history() {
+        return clients.history();
+    }
+
+    @Override
+    public List<String> servers() {
+        return namesOf(configuration().isPresent() ? members() : settled);
+    }
+
+    private static List<String> namesOf(List<Long> ids) {
+        return ids.stream().map(id -> new Target.Server(id).toString()).toList();
+    }
+
+    @Override
+    public String whyUnsettled() {
+        return clients.areIdle() && membersAgree()
+                ? ""
+                : "the members had not agreed on a leader and one log; leaders: "
+                        + cluster().leaders();
+    }
+
+    @Override
+    public Optional<Verdict> afterSettling() {
+        settled = members();
+        ofOtherGroups = servers.settle(this::await);
+        return Optional.ofNullable(ofOtherGroups).filter(Verdict.Invalid.class::isInstance);
+    }
+
+    @Override
+    public Reads readFinally() {
+        String error = clients.readFinally(settled);
+        return new Reads(error.isEmpty() ? Set.copyOf(servers()) : Set.of(), error);
+    }
+
+    @Override
+    public Optional<Verdict> excuse(String failure) {
+        return absent == 0 && settled.isEmpty() && hasLostTooMuch() ? Optional.of(LOST_TOO_MUCH) : Optional.empty();
+    }
+
     /** Whether all servers run, and have applied everything that the only leader has committed. */
-    boolean membersAgree() {
+    private boolean membersAgree() {
         var cluster = cluster();
         if (cluster.leaders().size() != 1 || !cluster.ids().stream().allMatch(cluster::isRunning)) {
             return false;
@@ -103,7 +191,7 @@ final class Recovery {
      * Whether half of the voters or more have lost their data. A change of members that was asked for before the damage can
      * leave so few that only force would help.
      */
-    boolean hasLostTooMuch() {
+    private boolean hasLostTooMuch() {
         return configuration()
                 .map(configuration ->
                         !configuration.isMajority(id -> cluster().ids().contains(id)))
@@ -111,7 +199,7 @@ final class Recovery {
     }
 
     /** The members according to the latest leader. Removed servers are none. */
-    List<Long> members() {
+    private List<Long> members() {
         return configuration()
                 .map(configuration -> List.copyOf(configuration.members()))
                 .orElseThrow();
@@ -126,15 +214,11 @@ final class Recovery {
         return latestLeader().map(leader -> cluster().node(leader).raft().configuration());
     }
 
-    /** Checks that the cluster serves without one server, if it can afford that. Null if it does. */
-    Verdict.@Nullable Invalid serviceWithoutOne() {
+    @Override
+    public Optional<Outage> beginOutage() {
         var candidates = new ArrayList<>(cluster().ids());
         Collections.shuffle(candidates, random);
-        return candidates.stream()
-                .filter(this::isDispensable)
-                .findFirst()
-                .map(this::serviceWithout)
-                .orElse(null);
+        return candidates.stream().filter(this::isDispensable).findFirst().map(this::takeOut);
     }
 
     /** Whether the others are a majority in each configuration that a server uses, and have all their data. */
@@ -149,28 +233,32 @@ final class Recovery {
                                 id -> id != server && cluster.ids().contains(id)));
     }
 
-    private Verdict.@Nullable Invalid serviceWithout(long absent) {
-        Fault fault = failureOf(new Target.Server(absent));
+    private Outage takeOut(long server) {
+        absent = server;
+        Fault fault = failureOf(new Target.Server(server));
         injector.inject(fault);
-
-        var refusal = serviceOf(
-                cluster().ids().stream().filter(id -> id != absent).toList(),
-                servers::probe,
+        return new Outage(
+                namesOf(cluster().ids().stream().filter(id -> id != server).toList()),
                 "when everything was healed but '" + fault.text() + "'");
-        // A change of members that was still on its way may have begun, and need the server that is absent.
-        boolean isEnough = isDispensable(absent);
-        injector.healAll();
-        servers.heal();
-        return isEnough ? refusal : null;
     }
 
-    /** Checks that all members serve. Null if they do. */
-    Verdict.@Nullable Invalid service() {
-        if (!await(() -> latestLeader().isPresent())) { // an election may have begun since the members agreed
-            return invalid(
-                    "no service", "there was no leader for " + LIMIT.toSeconds() + " s, with every server running");
-        }
-        return serviceOf(members(), servers::checkUp, "with every server running");
+    @Override
+    public boolean endOutage() {
+        // A change of members that was still on its way may have begun, and need the server that is absent.
+        boolean isEnough = isDispensable(absent);
+        absent = 0;
+        services.clear();
+        injector.healAll();
+        servers.heal();
+        return isEnough;
+    }
+
+    @Override
+    public Supplier<String> writeTo(String name) {
+        long server = Target.parseServer(name);
+        var service = new Service(server, absent == 0 ? servers::checkUp : servers::probe);
+        services.add(service);
+        return () -> service.hasAnswered() || !isMember(server) ? "" : service.refusal;
     }
 
     private Fault failureOf(Target target) {
@@ -192,22 +280,23 @@ final class Recovery {
                 .allMatch(id -> cluster().node(id).raft().config().elections() == RaftConfig.Elections.WITH_PRE_VOTE);
     }
 
-    private Verdict.@Nullable Invalid serviceOf(
-            List<Long> all, LongFunction<CompletableFuture<?>> request, String situation) {
-        for (long server : all) {
-            var service = new Service(server, request);
-            if (!await(() -> service.hasAnswered() || !isMember(server), all)) {
-                return invalid(
-                        "no service",
-                        "S" + server + " did not serve within " + LIMIT.toSeconds() + " s, " + situation + ": "
-                                + service.refusal + laggardsInLines());
-            }
-            if (service.isWrong) {
-                return invalid(
-                        "wrong answer", "S" + server + " answered wrongly, " + situation + ": " + service.refusal);
-            }
-        }
-        List<Long> members = all.stream().filter(this::isMember).toList();
+    @Override
+    public Optional<Verdict> judgeService(List<String> names, String situation) {
+        return services.stream()
+                .filter(service -> service.isWrong)
+                .findFirst()
+                .<Verdict>map(service -> invalid(
+                        "wrong answer",
+                        "S" + service.server + " answered wrongly, " + situation + ": " + service.refusal))
+                .or(() -> Optional.ofNullable(promptnessOf(
+                        names.stream()
+                                .map(Target::parseServer)
+                                .filter(this::isMember)
+                                .toList(),
+                        situation)));
+    }
+
+    private Verdict.@Nullable Invalid promptnessOf(List<Long> members, String situation) {
         if (members.isEmpty()) {
             return null; // the absent server is the whole cluster
         }
@@ -332,7 +421,8 @@ final class Recovery {
     }
 
     /** A further line of an explanation for each member that is behind the latest leader, with what it waits for. */
-    String laggardsInLines() {
+    @Override
+    public String details() {
         return laggards().stream().map(laggard -> "\n  " + laggard).collect(Collectors.joining());
     }
 
