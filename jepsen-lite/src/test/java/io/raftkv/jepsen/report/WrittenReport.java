@@ -46,7 +46,7 @@ public record WrittenReport(Path directory, List<Event> events, String page) {
     public WrittenReport assertAgreesWithHistory() throws IOException {
         assertThat(blame()).hasSizeGreaterThan(1);
         for (String sentence : blame()) {
-            all("^Process (\\d+)'s (\\S+) .*?(began|acknowledged|failed|outcome) at " + TIME, sentence)
+            all("^Process (\\d+)'s (\\S+) .*?(began|acknowledged|answered|failed|outcome) at " + TIME, sentence)
                     .forEach(this::assertOperation);
             all(TIME, sentence)
                     .forEach(time -> assertThat(events).as(sentence).anyMatch(event -> isAt(event, time.group(1))));
@@ -71,7 +71,7 @@ public record WrittenReport(Path directory, List<Event> events, String page) {
     private void assertOperation(MatchResult named) {
         EventType type = switch (named.group(3)) {
             case "began" -> EventType.INVOKE;
-            case "acknowledged" -> EventType.OK;
+            case "acknowledged", "answered" -> EventType.OK;
             case "failed" -> EventType.FAIL;
             default -> EventType.INFO;
         };

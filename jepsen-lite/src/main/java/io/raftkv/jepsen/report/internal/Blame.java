@@ -18,6 +18,10 @@ final class Blame {
 
     private final PlottedRun run;
     private final List<PlottedOperation> harmed;
+
+    /** The event with which the violation has ended the run, if it has. */
+    private final Optional<FaultInterval> stop;
+
     private final long from;
     private final long seen;
 
@@ -25,13 +29,11 @@ final class Blame {
         this.run = run;
         var region = new FaultyRegion(run, violation.eventsAtFault());
         this.harmed = run.calls().stream().filter(region::contains).toList();
-        this.seen =
-                faultsThat(fault -> fault.name().equals(Recorder.VIOLATION)
-                                && fault.target().equals(violation.checker()))
-                        .stream()
-                        .map(FaultInterval::from)
-                        .findFirst()
-                        .orElse(harmed.isEmpty() ? run.end() : region.to());
+        this.stop = run.faults().stream()
+                .filter(fault -> fault.name().equals(Recorder.VIOLATION)
+                        && fault.target().equals(violation.checker()))
+                .findFirst();
+        this.seen = stop.map(FaultInterval::from).orElse(harmed.isEmpty() ? run.end() : region.to());
         this.from = harmed.isEmpty() ? seen : region.from();
     }
 
@@ -57,7 +59,7 @@ final class Blame {
         return faultsThat(fault ->
                         fault.target().startsWith("disk-lie all") && fault.to() >= (harmed.isEmpty() ? 0 : from))
                 .stream()
-                .flatMap(lie -> faultsThat(loss -> loss.label().contains("power-loss all")
+                .flatMap(lie -> faultsThat(loss -> loss.label().matches(".*power-loss[ -]all")
                                 && loss.from() >= lie.from()
                                 && loss.from() <= Math.min(lie.to(), seen))
                         .stream()
@@ -84,8 +86,8 @@ final class Blame {
             lines.add(ValueText.count(harmed.size() - MAX_NAMED, "more operation is", "more operations are")
                     + " marked in the timeline.");
         } else if (harmed.isEmpty()) {
-            lines.add("No operation of a client shows the harm. The violation was seen at " + run.secondsText(seen)
-                    + ".");
+            lines.add("It concerns no single operation of a client, and was seen "
+                    + (stop.isPresent() ? "at " : "at or after the last event, at ") + run.secondsText(seen) + ".");
         }
         lines.add(fatalFaults().map(this::sentenceAboutFatal).orElseGet(this::sentenceAboutFaults));
         return lines;
@@ -95,7 +97,7 @@ final class Blame {
         String end = !call.hasEnded()
                 ? "began at " + run.secondsText(call.from()) + " and never ended"
                 : (call.outcome() == EventType.OK
-                                ? "was acknowledged"
+                                ? (isRead(call) ? "was answered" : "was acknowledged")
                                 : call.outcome() == EventType.FAIL ? "failed" : "ended with an unknown outcome")
                         + " at " + run.secondsText(call.to());
         String node = call.operation().invocation().node();
@@ -106,9 +108,14 @@ final class Blame {
                         ? "with no fault in force"
                         : meanwhile.stream()
                                 .map(FaultInterval::label)
+                                .distinct()
                                 .limit(MAX_NAMED)
                                 .collect(Collectors.joining("; ", "during ", "")))
                 + ".";
+    }
+
+    private static boolean isRead(PlottedOperation call) {
+        return call.operation().invocation().function().endsWith("read");
     }
 
     private String sentenceAboutFatal(List<FaultInterval> lieAndLoss) {

@@ -141,7 +141,8 @@ final class FaultNotes {
             target = "(" + text(value.get("effect")) + ")";
         }
         if (target.isEmpty()) {
-            target = (fault + " ").startsWith(function + " ")
+            target = (fault.replace(' ', '-') + "-").startsWith(function + "-")
+                            && (fault + " ").charAt(function.length()) == ' '
                     ? fault.substring(function.length()).strip()
                     : fault;
         }
