@@ -11,6 +11,7 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.run.internal.Examination;
+import io.raftkv.jepsen.run.internal.Rounds;
 import io.raftkv.jepsen.run.internal.Runner;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,9 @@ record FinishedRun(World world, TestResult result, double seconds) {
     boolean wasChecked() {
         return hasRecovered()
                 && result.count(EventType.OK) > 0
-                && doubts().stream().allMatch(finding -> finding.check().equals(TEST))
+                && doubts().stream()
+                        .allMatch(finding -> finding.check().equals(TEST)
+                                && !finding.verdict().equals(Rounds.NOTHING_ENDANGERED))
                 && (result.isGood()
                         || result.spec().program() == null
                         || NodeWorkloads.everyKindServed(result.history()) instanceof Verdict.Valid);

@@ -11,12 +11,12 @@ import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Workload;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** Reaches servers with etcd's API after the faults. */
 final class EtcdProbe extends RealProbe {
@@ -68,9 +68,12 @@ final class EtcdProbe extends RealProbe {
             }
         }
         for (Attempt read : workload.readBack()) {
-            if (!IntStream.range(0, ids.size())
-                    .allMatch(server -> await(() -> reader.attempt(read, server) == EventType.OK))) {
-                return unanswered(read);
+            for (String server : servers()) {
+                if (!await(() -> reader.attempt(read, servers().indexOf(server)) == EventType.OK)) {
+                    var others = new HashSet<>(servers());
+                    others.remove(server);
+                    return new Reads(others, unanswered(read).error());
+                }
             }
         }
         durability =

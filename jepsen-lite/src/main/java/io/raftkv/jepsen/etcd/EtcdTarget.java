@@ -185,6 +185,7 @@ public final class EtcdTarget implements Target {
                                 + spec.workload() + " enables authentication");
             }
         }
+        timer.reset();
         if (servers.areOurs()) {
             progress.accept("starting " + servers.ids().size() + " servers");
             servers.startInitialMembers();
@@ -207,7 +208,6 @@ public final class EtcdTarget implements Target {
                             .distinct()
                             .collect(Collectors.joining(", "));
         }
-        timer.reset(); // the start-up is no outage
         return start;
     }
 

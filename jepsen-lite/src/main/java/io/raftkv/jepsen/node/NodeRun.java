@@ -280,7 +280,9 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                         (double) messagesOfOperations / operations))));
         Verdict served = Examination.both(tested, new RequestKinds(history, workload.requiredKinds()).verdict());
         if (!hasEndangeredWrites()) {
-            served = Examination.both(served, Rounds.NOTHING_ENDANGERED);
+            served = NodeRequest.hasWritten(history)
+                    ? Rounds.NOTHING_ENDANGERED
+                    : Examination.both(served, Rounds.NOTHING_ENDANGERED);
         }
         if (nodes.size() > 1 && workload.isReplicated() && !network.hasSharedAnything()) {
             served = Examination.both(

@@ -18,7 +18,6 @@ import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.run.internal.ClientProcess;
-import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.Recorder;
 import io.raftkv.jepsen.run.internal.Rounds;
 import io.raftkv.raft.sim.Fault;
@@ -254,7 +253,7 @@ public final class RealRun implements World, RunTrace {
     public void judge(Verdict tested, List<Finding> findings) {
         // If writes have never succeeded, the target says which ones.
         boolean isEmpty = !hasEndangeredWrites() && target.hasWrites(history());
-        target.judge(isEmpty ? Examination.both(tested, Rounds.NOTHING_ENDANGERED) : tested, findings);
+        target.judge(isEmpty ? Rounds.NOTHING_ENDANGERED : tested, findings);
         findings.replaceAll(finding -> new Finding(finding.check(), withServers(finding.verdict())));
     }
 

@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,6 +37,7 @@ public final class Recovery {
     /** The name of its finding. */
     public static final String CHECK = "recovery";
 
+    private static final String NO_FINAL_READ = "no final read";
     private static final String ALL_RUNNING = "with every server running";
 
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(15);
@@ -59,6 +59,10 @@ public final class Recovery {
     private final RecoveryProbe probe;
     private final RecoveryProbe.Limits limits;
     private Set<String> answered = Set.of();
+
+    /** The servers that have not answered the latest round that failed. */
+    private List<String> mute = List.of();
+
     private Optional<ReadBack> data = Optional.empty();
     private Duration limitOfReads;
     private double secondsToSettle;
@@ -73,6 +77,7 @@ public final class Recovery {
     public Verdict check() {
         return serveWithoutOne()
                 .or(this::settle)
+                .or(() -> probe.changeLeaders() ? settle() : Optional.empty())
                 .or(probe::afterSettling)
                 .or(this::readFinally)
                 .or(this::serveAgain)
@@ -106,7 +111,7 @@ public final class Recovery {
     private Optional<Verdict> readFinally() {
         String silence = await(this::readOnce);
         if (!silence.isEmpty()) {
-            return failed(silence, "no final read", "within " + seconds(limits.limit()) + ", " + ALL_RUNNING + ", ");
+            return failed(silence, NO_FINAL_READ, "within " + seconds(limits.limit()) + ", " + ALL_RUNNING + ", ");
         }
         long begun = probe.now();
         Duration busy = Duration.ZERO;
@@ -135,7 +140,7 @@ public final class Recovery {
         }
         if (round > 0 && !silence.isEmpty() && (probe.converges() || !wasAnsweredAgain)) {
             data = Optional.empty(); // one answer of a replica that lagged does not prove a loss
-            return failed(silence, "no final read", "the final reads were answered once, but then ");
+            return failed(silence, NO_FINAL_READ, "the final reads were answered once, but then ");
         }
         return isDataGood() && !absent().isEmpty() ? Optional.of(stayedAway(absent())) : Optional.empty();
     }
@@ -159,10 +164,11 @@ public final class Recovery {
             answered = confirmed;
             return "";
         }
-        return probe.servers().stream()
-                        .filter(server -> !confirmed.contains(server))
-                        .collect(Collectors.joining(", "))
-                + " did not answer the final reads" + reads.error();
+        mute = probe.servers().stream()
+                .filter(server -> !confirmed.contains(server))
+                .toList();
+        return (confirmed.isEmpty() ? "the servers" : String.join(", ", mute)) + " did not answer the final reads"
+                + reads.error();
     }
 
     private boolean isEnough(Set<String> servers) {
@@ -207,7 +213,10 @@ public final class Recovery {
         if (!isDataGood()) {
             return Optional.empty(); // the run has failed already
         }
-        List<String> servers = probe.servers().stream()
+        // A damaged server need not serve, but it may be the one that leads.
+        List<String> servers = Stream.concat(
+                        probe.servers().stream(), answered.stream().sorted())
+                .distinct()
                 .sorted(Comparator.comparing(server -> !answered.contains(server)))
                 .toList();
         if (!probe.converges()) {
@@ -275,7 +284,7 @@ public final class Recovery {
     private Optional<Verdict> serveAsBefore(List<String> servers) {
         var kinds = new ArrayList<>(probe.kinds().served());
         var writers = new ArrayList<>(probe.duty() == Duty.LEADER_ONLY ? List.of() : parallelWriters());
-        writers.retainAll(servers);
+        writers.retainAll(probe.servers());
         String broken = await(() -> {
             kinds.removeIf(kind -> servers.stream().anyMatch(server -> probe.servesAgain(kind, server)));
             writers.removeIf(server -> probe.writeTo(server).get().isEmpty());
@@ -339,7 +348,7 @@ public final class Recovery {
         }
     }
 
-    /** The verdict on a step; empty if {@code failure} is. A violation names the last request that has suffered from it. */
+    /** The verdict on a step; empty if {@code failure} is. Other requests than the final reads may be outside the history. */
     private Optional<Verdict> failed(String failure, String kind, String introduction) {
         if (failure.isEmpty()) {
             return Optional.empty();
@@ -348,7 +357,7 @@ public final class Recovery {
                 .or(() -> Optional.of(new Verdict.Invalid(
                         introduction + failure + probe.details(),
                         Set.of(kind),
-                        Examination.lastUnserved(probe.history()))));
+                        kind.equals(NO_FINAL_READ) ? Examination.lastUnserved(probe.history(), mute) : List.of())));
     }
 
     private static String seconds(Duration time) {

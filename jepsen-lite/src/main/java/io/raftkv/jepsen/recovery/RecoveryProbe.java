@@ -102,6 +102,11 @@ public interface RecoveryProbe {
     /** Starts the servers that are down, and says why they are not ready for the final reads. */
     String whyUnsettled();
 
+    /** Makes a server lead whose damage may show only then. Returns whether that has restarted any, which must settle again. */
+    default boolean changeLeaders() {
+        return false;
+    }
+
     /** What only this kind of servers needs before the final reads; returns a verdict that ends the procedure, or none. */
     default Optional<Verdict> afterSettling() {
         return Optional.empty();

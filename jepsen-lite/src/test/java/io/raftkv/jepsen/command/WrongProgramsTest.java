@@ -179,7 +179,8 @@ class WrongProgramsTest {
 
     @Test
     void nodeThatRefusesEverythingHasItsErrorShown() {
-        assertThat(alone("echo", "refuses-echo").output()).contains("n1 did not answer the final reads: error 11");
+        assertThat(alone("echo", "refuses-echo").output())
+                .contains("the servers did not answer the final reads: error 11");
     }
 
     @Test

@@ -29,7 +29,7 @@ class RecoveryTest {
             EXPECTED_OF_ALL | aaa!    | abc | ''  | violation | accepted no write
             EXPECTED_OF_ALL | !       | abc | ''  | unknown   | has ever accepted a write
             LEADER_ONLY     | aaa!bbb | c   | c   | good      | a, b were not required
-            LEADER_ONLY     | aaa!    | ''  | ''  | violation | a, b, c did not answer the final reads
+            LEADER_ONLY     | aaa!    | ''  | ''  | violation | the servers did not answer the final reads
             PROMISED_BY_ALL | abcabc! | ab  | abc | violation | c did not answer the final reads
             PROMISED_BY_ALL | aaa!    | abc | ac  | violation | b did not serve within 30 s
             """)

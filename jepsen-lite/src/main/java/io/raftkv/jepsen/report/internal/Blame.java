@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The operations that a violation has harmed, and the faults that were in force. Both pages of a report say the same about them. */
 final class Blame {
@@ -54,17 +55,23 @@ final class Blame {
         return fatalFaults().orElseGet(() -> inForce(from, seen));
     }
 
-    /** Disks that lied, and the first loss of power meanwhile. */
+    /** Disks that lied about the first harmed operation, and the loss of power that has destroyed it. */
     private Optional<List<FaultInterval>> fatalFaults() {
-        return faultsThat(fault ->
-                        fault.target().startsWith("disk-lie all") && fault.to() >= (harmed.isEmpty() ? 0 : from))
-                .stream()
+        return lossesDuringLies()
+                .filter(both -> !harmed.isEmpty()
+                        && harmed.getFirst().to() >= both.getFirst().from()
+                        && harmed.getFirst().from() <= both.getLast().from())
+                .findFirst();
+    }
+
+    /** Each loss of power before the violation while the disks lied, after that lie. */
+    private Stream<List<FaultInterval>> lossesDuringLies() {
+        return faultsThat(fault -> fault.target().startsWith("disk-lie all")).stream()
                 .flatMap(lie -> faultsThat(loss -> loss.label().matches(".*power-loss[ -]all")
                                 && loss.from() >= lie.from()
                                 && loss.from() <= Math.min(lie.to(), seen))
                         .stream()
-                        .map(loss -> List.of(lie, loss)))
-                .findFirst();
+                        .map(loss -> List.of(lie, loss)));
     }
 
     private List<FaultInterval> inForce(long begin, long end) {
@@ -90,6 +97,14 @@ final class Blame {
                     + (stop.isPresent() ? "at " : "at or after the last event, at ") + run.secondsText(seen) + ".");
         }
         lines.add(fatalFaults().map(this::sentenceAboutFatal).orElseGet(this::sentenceAboutFaults));
+        if (fatalFaults().isEmpty()) {
+            lossesDuringLies()
+                    .findFirst()
+                    .ifPresent(both ->
+                            lines.add("At " + run.secondsText(both.getLast().from())
+                                    + ", all servers lost power while their disks only pretended to store their writes. No store can"
+                                    + " survive that, so it may explain the violation."));
+        }
         return lines;
     }
 
@@ -134,8 +149,8 @@ final class Blame {
         }
         List<FaultInterval> earlier = inForce(0, from);
         return earlier.isEmpty()
-                ? "There had been no fault."
-                : "No fault was in force then. Earlier: " + latestOf(earlier) + ".";
+                ? "The schedule had had no fault."
+                : "No fault of the schedule was in force then. Earlier: " + latestOf(earlier) + ".";
     }
 
     private String latestOf(List<FaultInterval> faults) {

@@ -19,12 +19,17 @@ import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The final checks that every kind of run needs at its end. */
 public final class Examination {
+
+    /** The reads in our own workloads. Their other operations count as writes. */
+    public static final Set<String> READS = Set.of("read", "Range", "RangeStream", "poll");
 
     private Examination() {}
 
@@ -48,12 +53,16 @@ public final class Examination {
             return new Verdict.Unknown("no operation succeeded, of " + operations.size());
         }
         long healed = placeOfLastHealing(history);
+        var writes = operations.stream()
+                .filter(operation -> operation.invokedAt() < healed
+                        && !READS.contains(operation.invocation().function()))
+                .toList();
         if (!schedule.steps().isEmpty()
-                && operations.stream()
-                        .noneMatch(
-                                operation -> operation.outcome() == EventType.OK && operation.completedAt() < healed)) {
-            return new Verdict.Unknown("operations succeeded only after the faults, so these had nothing to endanger;"
-                    + " leave a majority running for a part of the time");
+                && (writes.isEmpty() ? operations : writes)
+                        .stream()
+                                .noneMatch(operation ->
+                                        operation.outcome() == EventType.OK && operation.completedAt() < healed)) {
+            return Rounds.NOTHING_ENDANGERED;
         }
         if (!missed.isEmpty()) {
             return new Verdict.Unknown("these faults never took effect: " + String.join(", ", missed));
@@ -132,12 +141,14 @@ public final class Examination {
         }
     }
 
-    /** The places of the last operation since everything was healed, if it has not succeeded; otherwise none. */
-    public static List<Integer> lastUnserved(History history) {
+    /** The place of the last operation since everything was healed that one of these servers has not served, if there is one. */
+    public static List<Integer> lastUnserved(History history, List<String> servers) {
         long healed = placeOfLastHealing(history);
         return history.operations().reversed().stream()
-                .limit(1)
                 .filter(operation -> operation.invokedAt() > healed && operation.outcome() != EventType.OK)
+                .filter(operation ->
+                        Stream.ofNullable(operation.invocation().node()).allMatch(servers::contains))
+                .limit(1)
                 .map(operation -> (int) operation.invokedAt())
                 .toList();
     }

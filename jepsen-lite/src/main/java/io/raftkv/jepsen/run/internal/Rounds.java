@@ -18,7 +18,7 @@ public final class Rounds {
 
     /** The verdict if no round has helped. */
     public static final Verdict NOTHING_ENDANGERED = new Verdict.Unknown(
-            "some type of request succeeded only after the faults, so they had too little to endanger;"
+            "writes of some type failed always, or succeeded only after the faults, so they had too little to endanger;"
                     + " leave a majority running for a part of the time, or use a less busy machine");
 
     /** Faults that leave the members and their disks as they were, so that the same schedule fits again. */

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.sim.internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.sim.invariant.StablePeriod;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.jepsen.workload.Invocation;
@@ -35,9 +36,6 @@ final class AnswerWatch {
 
     /** Longer than any workload waits on purpose. A lost read is only repeated after an election timeout, which is added. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    /** The reads of keys in our own workloads. Their other operations count as writes. */
-    private static final Set<String> READS = Set.of("read", "Range", "RangeStream");
 
     /** An operation inside a server. Its process and the time of its invocation identify it in the history. */
     private static final class Asked {
@@ -118,7 +116,9 @@ final class AnswerWatch {
     }
 
     private static boolean isRead(Invocation operation) {
-        return operation instanceof Command<?> command ? command.isQuery() : READS.contains(operation.function());
+        return operation instanceof Command<?> command
+                ? command.isQuery()
+                : Examination.READS.contains(operation.function());
     }
 
     private void ended(RaftNode<?> server, Asked asked, @Nullable Throwable failure) {

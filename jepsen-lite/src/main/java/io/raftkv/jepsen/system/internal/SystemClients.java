@@ -45,6 +45,9 @@ final class SystemClients {
     /** The clients of a follower use one turn of so many. */
     private static final int TURNS_PER_REQUEST = 10;
 
+    /** After so long without a write, all clients look for the leader, so that no outage seems longer than it is. */
+    private static final Duration LEADER_IS_KNOWN = Duration.ofMillis(250);
+
     private final SystemWorld world;
     private final Plan plan;
     private final NodeWorkload workload;
@@ -58,6 +61,8 @@ final class SystemClients {
 
     /** For each server, the requests since its last success. */
     private final AtomicIntegerArray refusals;
+
+    private volatile long lastWritten = System.nanoTime();
 
     /** Client {@code i} stays with server {@code i} modulo their number. There is at least one for each server. */
     private final List<AttachedClient> clients = new ArrayList<>();
@@ -140,7 +145,11 @@ final class SystemClients {
             Poll.pause(BETWEEN_LOOKS);
         }
         for (int left = requestsOfTurn(server, random); left > 0; left--) {
-            EventType outcome = perform(client, process, next(client, random));
+            NodeRequest request = next(client, random);
+            EventType outcome = perform(client, process, request);
+            if (outcome == EventType.OK && NodeRequest.writes(request.function(), request.value())) {
+                lastWritten = System.nanoTime();
+            }
             refusals.updateAndGet(server, count -> outcome == EventType.OK ? 0 : count + 1);
             if (outcome == EventType.INFO) {
                 break; // each further one could take a whole timeout, too
@@ -154,7 +163,8 @@ final class SystemClients {
         } else if (refusals.get(server) < REFUSALS_OF_FOLLOWER) {
             return plan.spec().nodes();
         }
-        return random.nextInt(TURNS_PER_REQUEST) == 0 ? 1 : 0;
+        boolean isLeaderKnown = System.nanoTime() - lastWritten < LEADER_IS_KNOWN.toNanos();
+        return !isLeaderKnown || random.nextInt(TURNS_PER_REQUEST) == 0 ? 1 : 0;
     }
 
     /**

@@ -133,9 +133,9 @@ final class SystemProbe extends RealProbe {
      * takes over. A system that then stops serving has no such successor.
      */
     @Override
-    public Optional<Verdict> afterSettling() {
+    public boolean changeLeaders() {
         if (intact().size() + unreadyDamaged().size() == servers.ids().size()) {
-            return Optional.empty();
+            return false;
         }
         report("restarting leaders, so that a damaged server gets the chance to lead");
         for (int turn = 0; turn < MAX_FAILOVERS; turn++) {
@@ -159,7 +159,7 @@ final class SystemProbe extends RealProbe {
                 break;
             }
         }
-        return Optional.empty();
+        return true;
     }
 
     private List<Long> unreadyDamaged() {
