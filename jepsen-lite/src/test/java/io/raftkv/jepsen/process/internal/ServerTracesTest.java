@@ -45,7 +45,7 @@ class ServerTracesTest {
                         state(11, 50 - BEGUN),
                         step(22, 60 - BEGUN),
                         "{\"now\":200,\"summary\":\"\"}",
-                        "{\"now\":300,\"said\":\"Fault kill: kill S2\"}",
+                        "{\"now\":300,\"said\":\"Fault kill: kill n2\"}",
                         step(22, 320 - BEGUN),
                         "{\"now\":330,\"said\":\"Client 1 reads\"}",
                         step(11, 350 - BEGUN));
