@@ -57,6 +57,7 @@ need_test_programs() {
         faketime:faketime ip:iproute2 nft:nftables    # clocks and links
         mkfs.ext4:e2fsprogs perl:perl-base            # disks that lose power; Perl makes the system calls that Java 21 cannot
         busybox:busybox                               # the launchers run under it, too
+        strace:strace                                 # crashes at an fsync
         gcc:gcc gcc:libc6-dev                         # virtual time for real servers
     )
     need "${programs[@]}"

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Calls the client's public methods, and refuses each of their requests in turn. */
 @Tag("slow")
 class RefusedRequestsTest {
-    private static final String WITHOUT_REQUEST = "withSession|endpoints|auth|keyspaces|leases|backups|dryRun|token|close";
+    private static final String WITHOUT_REQUEST =
+            "withSession|endpoints|auth|keyspaces|leases|backups|dryRun|token|close";
     private static final String LONG_RUNNING =
             "watch.*|lease(Async)?|lock|tryLock|campaign|observe|snapshot|getInPages";
 

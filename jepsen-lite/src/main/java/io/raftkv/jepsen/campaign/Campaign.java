@@ -31,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the tests of successive seeds, confirms and shrinks a failure, and reports. An object is for one command. */
@@ -41,8 +42,10 @@ public final class Campaign {
      *
      * @param within the time of a search; null to search until the plan is complete
      * @param requiresPlan whether the verdict is unknown if something is left untried
+     * @param known the violations past which a search goes on. If there are any, it goes on past all others, too
      */
-    public record Options(long firstSeed, @Nullable Duration within, boolean shrinks, boolean requiresPlan) {}
+    public record Options(
+            long firstSeed, @Nullable Duration within, boolean shrinks, boolean requiresPlan, List<Pattern> known) {}
 
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
 
@@ -60,6 +63,8 @@ public final class Campaign {
     private final Options options;
     private final Coverage coverage;
     private final Tally tally;
+    private final Violations violations;
+    private final LogKinds logKinds = new LogKinds();
     private final RunReport report;
     private final CiReport ci;
     private final LongSupplier clock;
@@ -69,6 +74,7 @@ public final class Campaign {
     private @Nullable SequenceTurns sequences;
     private volatile @Nullable Failure violation;
     private @Nullable FinishedRun last;
+    private volatile Duration shortestRealRun = Duration.ZERO;
     private Duration nextLine = BETWEEN_LINES;
 
     /** The {@code title} names what is tested. */
@@ -82,6 +88,7 @@ public final class Campaign {
         this.options = options;
         this.coverage = coverage;
         this.tally = new Tally(coverage);
+        this.violations = new Violations(options.known());
         this.report = report;
         this.ci = new CiReport(title);
     }
@@ -159,12 +166,18 @@ public final class Campaign {
                 worlds,
                 seed -> Plan.of(tests.apply(seed)),
                 threads,
-                seed -> options.within() == null ? tally.canProgress() : !isTimeUp() || tally.needsRetry());
+                seed -> options.within() == null
+                        ? tally.canProgress()
+                        : elapsed().plus(shortestRealRun).compareTo(options.within()) < 0);
     }
 
     /** Whether a slow run may be given up. A search needs one verdict, however slow the machine is. */
     public boolean isOver() {
-        return violation != null || (tally.good() > 0 && isTimeUp());
+        return isStopped() || (tally.good() > 0 && isTimeUp());
+    }
+
+    private boolean isStopped() {
+        return violation != null && !(isSearch && violations.areExpected());
     }
 
     private boolean isTimeUp() {
@@ -186,8 +199,12 @@ public final class Campaign {
                         options.firstSeed(),
                         threads,
                         seed -> seed == options.firstSeed()
-                                || (violation == null && !tally.hasTooManyIncidents() && continues.test(seed)),
+                                || (!isStopped() && !tally.hasTooManyIncidents() && continues.test(seed)),
                         seed -> runSeed(worlds, plans.apply(seed)));
+            }
+            for (String line : violations.lines()) {
+                report.out().println(line);
+                ci.addNote(line);
             }
             Failure found = violation;
             return found == null ? concludeWithoutViolation(requireNonNull(last)) : conclude(found);
@@ -204,15 +221,15 @@ public final class Campaign {
         if (realRuns != null) {
             var unused = realRuns.runIfDue(); // a violation is already recorded
         }
-        if (sequences != null && violation == null) {
+        if (sequences != null && !isStopped()) {
             sequences.runIfDue();
         }
         try {
             // The lowest failing seed is reported, unless this thread may have spent a long time on real servers.
-            if (violation == null || realRuns == null) {
+            if (!isStopped() || realRuns == null) {
                 perform(worlds, plan);
             }
-            if (violation != null) {
+            if (isStopped()) {
                 Optional.ofNullable(realRuns).ifPresent(RealRuns::end);
                 Optional.ofNullable(sequences).ifPresent(SequenceTurns::end);
             }
@@ -232,9 +249,11 @@ public final class Campaign {
                 run = run.result(ProcessTrial.unlessTooSlow(run.result()));
             }
         }
-        if ((isSearch || run.world().needsConfirmation()) && (run.result().isViolated() || hasHung(run))) {
+        if (!isKnown(run.result())
+                && (isSearch || run.world().needsConfirmation())
+                && (run.result().isViolated() || hasHung(run))) {
             run = confirmed(worlds, run);
-        } else if (isSearch && run.isReal() && !run.result().isGood()) {
+        } else if (isSearch && run.isReal() && run.result().conclusion() == Conclusion.UNKNOWN) {
             report.keepUndecided(run).ifPresent(this::note);
         }
         record(worlds, run);
@@ -246,6 +265,10 @@ public final class Campaign {
             throw new HarnessException(run.doubts().getFirst().verdict().explanation());
         }
         return run.result();
+    }
+
+    private boolean isKnown(TestResult result) {
+        return isSearch && violations.isKnown(result);
     }
 
     /** A violation that is put down to libfaketime may still be real, so the campaign can no longer be good. */
@@ -314,18 +337,33 @@ public final class Campaign {
     private synchronized void record(Worlds worlds, FinishedRun run) {
         TestResult result = run.result();
         last = run;
-        tally.add(run);
+        boolean isKnown = isKnown(result);
+        tally.add(run, isKnown);
+        if (isSearch && violations.areExpected() && result.isViolated() && violations.add(result)) {
+            report.keepViolation(run).ifPresent(this::note);
+        }
+        if (run.isReal() && realRuns == null && sequences == null) {
+            var took = Duration.ofMillis((long) (1e3 * run.seconds()));
+            shortestRealRun = shortestRealRun.isZero() || took.compareTo(shortestRealRun) < 0 ? took : shortestRealRun;
+        }
         Failure earlier = violation;
         if (result.isViolated()
+                && !isKnown
                 && (earlier == null
                         || result.spec().seed() < earlier.run().result().spec().seed())) {
             violation = new Failure(worlds, run);
         }
         if (isPrinted(run)) {
             report.print(run, isSearch);
+            if (isSearch && run.world() instanceof RunTrace own && !own.logs().isEmpty()) {
+                report.out().println("  " + logKinds.add(own.logs().values()));
+            }
             nextLine = elapsed().plus(BETWEEN_LINES);
         }
-        if (!isSearch || !run.isSimulated() || result.isViolated()) { // a search has thousands of simulated runs
+        if (!isKnown
+                && (!isSearch
+                        || !run.isSimulated()
+                        || result.isViolated())) { // a search has thousands of simulated runs
             ci.add(result, run.seconds(), report.again(run.world()));
             run.availability()
                     .ifPresent(times -> ci.addNote("seed " + result.spec().seed() + ": " + times));
@@ -342,7 +380,7 @@ public final class Campaign {
             report.err()
                     .println(elapsed().toSeconds() + " s of " + within.toSeconds() + " s: "
                             + (last == null ? "no run has ended yet" : tally.counts())
-                            + (isTimeUp() || violation != null ? "; finishing the runs that have begun" : ""));
+                            + (isTimeUp() || isStopped() ? "; finishing the runs that have begun" : ""));
         }
     }
 

@@ -4,6 +4,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import java.util.Collection;
@@ -78,7 +79,7 @@ public final class Coverage {
         return new Coverage(faults, false);
     }
 
-    /** For a search that gives {@link #faultToRetry} the next run. A fault that it has tried must take effect. */
+    /** For a search that gives {@link #faultToRetry} the next run. A fault must take effect within its attempts. */
     public static Coverage ofRetried(List<String> faults) {
         return new Coverage(faults, true);
     }
@@ -96,17 +97,20 @@ public final class Coverage {
         return this;
     }
 
-    synchronized void add(FinishedRun run) {
+    synchronized void add(FinishedRun run, boolean hasKnownViolation) {
         TestSpec spec = run.result().spec();
-        boolean wasChecked = run.wasChecked();
+        boolean wasChecked = hasKnownViolation || run.wasChecked();
+        boolean hasRoles = Nemeses.names(spec.nemesis()).contains(RoleSequences.NAME);
         int misses = run.isReal() ? UNDECIDED_RUNS : RANDOM_MISSES;
         Nemeses.names(spec.nemesis()).stream()
                 .filter(faults::contains)
+                // A sequence interrupts the operations that it contains, so their failure there is no miss.
+                .filter(name -> !hasRoles || !RoleSequences.isCompanion(name) || run.tookEffect(name))
                 .forEach(name -> addFault(
                         name, wasChecked && run.tookEffect(name), run.world().variants(name)));
         attempt(Kind.WORKLOADS, spec.workload(), wasChecked, misses);
         for (Finding finding : run.result().findings()) {
-            if (!finding.check().equals(FinishedRun.TEST)) {
+            if (!hasKnownViolation && !finding.check().equals(FinishedRun.TEST)) {
                 attempt(
                         Kind.CHECKS,
                         finding.check(),
@@ -129,7 +133,7 @@ public final class Coverage {
     }
 
     private void addFault(String name, boolean hadEffect, Map<String, Boolean> variants) {
-        attempt(Kind.FAULTS, name, hadEffect, retries ? 1 : RANDOM_MISSES);
+        attempt(Kind.FAULTS, name, hadEffect, retries ? MAX_ATTEMPTS : RANDOM_MISSES);
         if (!variants.isEmpty()) {
             // A temporary file that the latest run did not have cannot be owed.
             owed.keySet().removeIf(item -> isVariantOf(name, item));

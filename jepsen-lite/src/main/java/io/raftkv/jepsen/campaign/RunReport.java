@@ -62,6 +62,9 @@ public record RunReport(
     /** For the other real runs of a search that have no verdict. */
     public static final String WARNINGS = "warnings";
 
+    /** For the first violation of each kind, if a search goes on past them. */
+    public static final String VIOLATIONS = "violations";
+
     /** For the output of a run that could not be finished, and so has no report. */
     public static final String ERROR_LOGS = "error-logs";
 
@@ -168,6 +171,11 @@ public record RunReport(
     /** The same for a run without a verdict, but only if a directory was given. */
     Optional<String> keepUndecided(FinishedRun run) {
         return directory == null ? Optional.empty() : Optional.of(keep(run, WARNINGS));
+    }
+
+    /** The same for the first violation of its kind in a search that goes on. */
+    Optional<String> keepViolation(FinishedRun run) {
+        return directory == null ? Optional.empty() : Optional.of(keep(run, VIOLATIONS));
     }
 
     private String keep(FinishedRun run, String group) {

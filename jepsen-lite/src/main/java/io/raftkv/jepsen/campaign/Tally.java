@@ -19,6 +19,7 @@ final class Tally {
     private int sequences;
     private int good;
     private int checked;
+    private int known;
     private long operations;
     private String lastDoubt = "";
 
@@ -32,17 +33,19 @@ final class Tally {
         this.coverage = coverage;
     }
 
-    synchronized void add(FinishedRun run) {
-        coverage.add(run);
+    /** The faults of a run with a violation that the user has named count as tried. */
+    synchronized void add(FinishedRun run, boolean isKnown) {
+        coverage.add(run, isKnown);
+        known += isKnown ? 1 : 0;
         runs++;
         sequences += run.isReal() && !run.hasProcesses() ? 1 : 0;
         hasAvailabilityClaim |= run.availability().isPresent();
         hasLostEachServer |= run.availability().isPresent() && run.tookEffect(SystemNemeses.ROLLING_OUTAGE);
         lacksPowerLoss = lacksPowerLoss && !run.isSimulated() && !run.hasSurvivedPowerLoss();
         good += run.result().isGood() ? 1 : 0;
-        checked += run.wasChecked() ? 1 : 0;
+        checked += isKnown || run.wasChecked() ? 1 : 0;
         operations += run.result().history().operations().size();
-        if (run.hasDoubtfulExit()) {
+        if (!isKnown && run.hasDoubtfulExit()) {
             incidents.add("seed " + run.result().spec().seed() + ": " + run.reasonOfIncident());
         }
         if (!run.result().isGood()) {
@@ -61,11 +64,6 @@ final class Tally {
 
     synchronized int good() {
         return good;
-    }
-
-    /** Whether a fault that has missed should get another run, even after the time is up. */
-    synchronized boolean needsRetry() {
-        return incidents.isEmpty() && checked > 0 && coverage.faultToRetry().isPresent();
     }
 
     /** Whether more runs can bring the plan nearer to its end. They cannot if none of the first ones could be checked. */
@@ -88,7 +86,9 @@ final class Tally {
         String failed = coverage.failed();
         String untried = coverage.untried();
         boolean isGood = good > 0 && incidents.isEmpty() && failed.isEmpty() && (untried.isEmpty() || !requiresPlan);
-        String text = String.format(Locale.ROOT, "no violation in %.1f s; %s", seconds, counts())
+        String text = String.format(
+                        Locale.ROOT, "no %sviolation in %.1f s; %s", known == 0 ? "" : "other ", seconds, counts())
+                + (known == 0 ? "" : "; " + known + " had a violation that --known names")
                 + (incidents.isEmpty()
                         ? ""
                         : "; " + incidents.size() + " crashed, hung or could not begin, first " + incidents.getFirst())

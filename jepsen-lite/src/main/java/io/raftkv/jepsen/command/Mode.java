@@ -29,15 +29,7 @@ sealed interface Mode permits EtcdMode, ProgramMode, SequenceMode, SystemMode {
         if (run.system != null) {
             refuse(
                     run,
-                    List.of(
-                            "--world",
-                            "--conditions",
-                            "--node",
-                            "--target",
-                            "--command",
-                            "--endpoints",
-                            "--clocks",
-                            "--checks"),
+                    List.of("--world", "--conditions", "--node", "--target", "--command", "--endpoints", "--clocks"),
                     "not with --system");
             refuse(run, NodeFlags.NEED_A_PROGRAM, "not with --system");
             return new SystemMode(run, run.system);

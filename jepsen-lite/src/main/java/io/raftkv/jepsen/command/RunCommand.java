@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +65,7 @@ final class RunCommand extends Subcommand {
             paramLabel = "TIME",
             description =
                     "search: run another random test for each seed, on all cores, until a violation is found or this"
-                            + " time has passed; real servers then retry the faults that have missed. --world, --workload and --nemesis narrow it down, and --seed is the first"
+                            + " time has passed. --world, --workload and --nemesis narrow it down, and --seed is the first"
                             + " one; other descriptions of a test are refused, except with --node (default without any"
                             + " other flag: 10m)")
     @Nullable
@@ -100,10 +101,18 @@ final class RunCommand extends Subcommand {
     boolean requiresPlan;
 
     @Option(
+            names = "--known",
+            paramLabel = "REGEX",
+            description =
+                    "a search goes on past violations whose text matches, and past all others, which it groups by kind; can be repeated")
+    private List<Pattern> known = List.of();
+
+    @Option(
             names = "--checks",
             split = ",",
             paramLabel = "NAME",
-            description = "checks of this project's server that each run must have, whatever its seed; see list")
+            description =
+                    "checks of this project's server that each run must have, whatever its seed; see list. With --system: failover")
     List<String> checks = List.of();
 
     @Option(
@@ -144,6 +153,7 @@ final class RunCommand extends Subcommand {
         try (var unused = report == null ? null : reserve(report)) {
             warnOfEarlier(RunReport.SHRUNK, ", until a shrink replaces it");
             warnOfEarlier(RunReport.UNCONFIRMED, "; a search adds to it");
+            warnOfEarlier(RunReport.VIOLATIONS, "; a search with --known adds to it");
             warnOfEarlier(RunReport.WARNINGS, "; a search adds to it");
             warnOfEarlier(RunReport.ERROR_LOGS, ", until another error replaces it");
             return JepsenLite.exitCode(runTests());
@@ -190,7 +200,7 @@ final class RunCommand extends Subcommand {
     }
 
     Campaign.Options options(long firstSeed, @Nullable Duration time, boolean shrinksFailure) {
-        return new Campaign.Options(firstSeed, time, shrinksFailure && !skipsShrinking, requiresPlan);
+        return new Campaign.Options(firstSeed, time, shrinksFailure && !skipsShrinking, requiresPlan, known);
     }
 
     Campaign searchOf(String title, long firstSeed, @Nullable Duration time, Coverage plan) {

@@ -38,6 +38,9 @@ record SystemMode(RunCommand run, Path file) implements Mode {
             throw run.badUsage("--within chooses random faults for each run; omit it, or --schedule and --runs");
         }
         boolean isSearch = run.isSearch(OF_ONE_TEST, List.of("--schedule", "--runs"));
+        if (!SystemWorld.CHECKS.containsAll(run.checks)) {
+            throw run.badUsage("--checks: a described system has only " + String.join(", ", SystemWorld.CHECKS));
+        }
         boolean choosesFaults = !run.isGiven("--nemesis") && run.flags.schedule() == null;
         TestSpec usual = run.flags.changed(description.test("none", run.flags.seed()), description);
         if (choosesFaults && (isSearch || run.runs > 1)) {
@@ -56,20 +59,31 @@ record SystemMode(RunCommand run, Path file) implements Mode {
         if (!isSearch) {
             return campaign.runEach(systemWorld::open, seed -> run.planOf(random.apply(seed)), run.runs);
         } else if (!choosesFaults) {
-            return campaign.search(systemWorld::open, random, 1);
+            return campaign.search(systemWorld::open, seed -> random.apply(seed).checks(SystemWorld.CHECKS), 1);
         }
         campaign.announce(describePlan(systemWorld, usual));
         return campaign.search(
                 systemWorld::open,
                 seed -> {
-                    List<String> next = plan.faultToRetry()
-                            .map(List::of)
-                            .orElseGet(() -> systemWorld.nextKinds(plan.untriedFaults(), usual.nodes()));
-                    return next.isEmpty()
-                            ? random.apply(seed)
-                            : run.flags.changed(description.test(String.join("+", next), seed), description);
+                    List<String> next = nextKinds(systemWorld, plan, usual.nodes(), seed - run.flags.seed());
+                    return (next.isEmpty()
+                                    ? random.apply(seed)
+                                    : run.flags.changed(description.test(String.join("+", next), seed), description))
+                            .checks(SystemWorld.CHECKS);
                 },
                 1);
+    }
+
+    /**
+     * Empty for random faults. The plan comes first, but a search with a time gives every other run to the sequences over roles,
+     * which need many tries, and two of three when the plan is complete.
+     */
+    private List<String> nextKinds(SystemWorld systemWorld, Coverage plan, int servers, long turn) {
+        List<String> owed =
+                plan.faultToRetry().map(List::of).orElseGet(() -> systemWorld.nextKinds(plan.untriedFaults(), servers));
+        List<String> roles = systemWorld.withRoles(servers, turn / 2);
+        boolean isTurnOfRoles = run.within != null && (owed.isEmpty() ? turn % 3 > 0 : turn % 2 == 1);
+        return isTurnOfRoles && !roles.isEmpty() ? roles : owed;
     }
 
     private String describePlan(SystemWorld systemWorld, TestSpec usual) {

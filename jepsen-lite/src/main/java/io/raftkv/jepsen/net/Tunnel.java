@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Lets the tester's own threads reach servers in {@link Namespaces}, which no route leads to. Each connection to a port on
@@ -42,22 +43,29 @@ final class Tunnel {
     Tunnel(String name, UnaryOperator<Launch> place, TempDirectory temp) {
         this.file = UnixDomainSocketAddress.of(temp.path().resolve(name));
         this.temp = temp;
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var command = List.of(
-                java,
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "-Xmx128m",
-                "-cp",
-                classPath(),
-                Inside.class.getName(),
-                file.getPath().toString());
+        var command = javaCommand(Inside.class, List.of(file.getPath().toString()));
         Path log = temp.path().resolve(name + ".txt");
         var inside = TestedProcess.start(place.apply(Launch.of(command, Map.of())), log);
         if (!Poll.until(() -> Files.exists(file.getPath()) || !inside.isAlive()) || !inside.isAlive()) {
             throw new HarnessException("cannot open a tunnel into the namespaces: " + LogFile.lastLine(log));
         }
+    }
+
+    /** The command for a small JVM whose main class needs only the JDK. */
+    static List<String> javaCommand(Class<?> main, List<String> arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return Stream.concat(
+                        Stream.of(
+                                java,
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:-UsePerfData",
+                                "-Xmx128m",
+                                "-cp",
+                                classPath(),
+                                main.getName()),
+                        arguments.stream())
+                .toList();
     }
 
     private static String classPath() {

@@ -25,6 +25,7 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.Recorder;
+import io.raftkv.jepsen.run.internal.Roles;
 import io.raftkv.jepsen.run.internal.Rounds;
 import io.raftkv.raft.sim.Fault;
 import java.time.Duration;
@@ -80,6 +81,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     private final Recorder recorder = new Recorder(events::now);
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final NodeFaults faults;
+    private final Roles roles;
     private final NodeNetwork network;
     private final Clients clients;
     private final NodeFiles files;
@@ -110,6 +112,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
             nodes.add(new Node(place + 1L, program.nodeName(place), this));
         }
         this.faults = new NodeFaults(events, nodes, plan.spec().seed(), this::draw, this::cutPower);
+        this.roles = new Roles(faults);
         this.network = new NodeNetwork(events, nodes, plan.spec(), program.latency(), faults);
         this.clients = new Clients(plan, workload, nodes, events, network, recorder);
         this.files = new NodeFiles(program.command(), nodes, plan.schedule());
@@ -164,8 +167,9 @@ final class NodeRun implements ReplayableWorld, Node.Context {
 
     private void runRound(int round) {
         long length = plan.spec().time().toNanos();
-        for (Step step : plan.schedule().steps()) {
-            events.at((round - 1) * length + step.at().toNanos(), () -> {
+        for (Step planned : plan.schedule().steps()) {
+            events.at((round - 1) * length + planned.at().toNanos(), () -> {
+                Step step = roles.cast(planned);
                 recorder.fault(step);
                 faults.inject(step);
                 faults.effectOf(step).ifPresent(recorder::describeFault);

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -24,6 +25,7 @@ public final class TimedLog {
 
     private final Deque<Line> lines = new ArrayDeque<>();
     private final UnaryOperator<String> hideSecrets;
+    private final AtomicReference<Consumer<String>> nextLine = new AtomicReference<>(text -> {});
     private long characters;
     private long dropped;
 
@@ -40,6 +42,7 @@ public final class TimedLog {
                         line != null;
                         line = readLine(reader, LONGEST_LINE)) {
                     if (!line.isBlank()) {
+                        nextLine.getAndSet(text -> {}).accept(hideSecrets.apply(line));
                         add(prefix + line);
                         listener.accept(line);
                     }
@@ -48,6 +51,11 @@ public final class TimedLog {
                 // The process was killed.
             }
         });
+    }
+
+    /** Passes the next line that a process prints to a listener, in place of the one before. */
+    public void atNextLine(Consumer<String> listener) {
+        nextLine.set(listener);
     }
 
     /** The next line, or its next {@code most} characters; null at the end. */

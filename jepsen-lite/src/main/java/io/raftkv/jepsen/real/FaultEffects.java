@@ -39,7 +39,10 @@ final class FaultEffects {
 
     /** Carries out a step with {@code injection}, which reports the nemeses that hit something. */
     void count(Step step, Consumer<Consumer<String>> injection) {
-        countTraffic();
+        if (!(step.fault() instanceof Fault.Overload) && !step.isAction()) {
+            countTraffic(); // that takes time, and these steps must meet a leader that has not noticed its partition
+            // yet
+        }
         boolean isCut = step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping;
         boolean isOfLinks = step.fault() instanceof Fault.Links || step.fault() instanceof Fault.OneLink;
         if (step.phase() == Step.Phase.END) {

@@ -62,6 +62,7 @@ public final class ProcessNemesis {
     private final ActiveFaults active;
     private final Map<ActiveFaults.Cut, ScheduledFuture<?>> flapping = new HashMap<>();
     private final Map<Long, ScheduledFuture<?>> strobing = new HashMap<>();
+    private volatile boolean isSilent;
 
     public ProcessNemesis(
             ServerProcesses servers,
@@ -134,6 +135,7 @@ public final class ProcessNemesis {
             case Fault.OneLink link -> done(this::updateLinks);
             case Fault.HealNetwork() -> done(this::updateLinks);
             case Fault.ClientLinks links -> done(this::updateClientLinks);
+            case Fault.Silence() -> done(this::updateClientLinks);
             case Fault.HealClients() -> done(this::updateClientLinks);
             case Fault.ClockDrift(var target, var parts) ->
                 setClocks(target, id -> clocks.drift(servers.place(id), parts));
@@ -264,7 +266,13 @@ public final class ProcessNemesis {
         network.setConditions(active::worstConditions);
     }
 
+    /** Whether the clients must begin no operation. Any thread may ask. */
+    boolean isSilent() {
+        return isSilent;
+    }
+
     private void updateClientLinks() {
+        isSilent = active.isSilent();
         network.setClientFaults(active.of(Fault.ClientLinks.class).stream()
                 .map(step -> (Fault.ClientLinks) step.fault())
                 .toList());

@@ -19,6 +19,7 @@ import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.run.internal.ClientProcess;
 import io.raftkv.jepsen.run.internal.Recorder;
+import io.raftkv.jepsen.run.internal.Roles;
 import io.raftkv.jepsen.run.internal.Rounds;
 import io.raftkv.raft.sim.Fault;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ public final class RealRun implements World, RunTrace {
     private final Target target;
     private final ProcessNemesis nemesis;
     private final FaultEffects effects;
+    private final Roles roles;
     private final ClientThreads threads = new ClientThreads();
     private final List<ClientProcess> clients = new ArrayList<>();
 
@@ -58,6 +60,7 @@ public final class RealRun implements World, RunTrace {
                 target.faults(),
                 timer.executor(),
                 timer::failedLater);
+        this.roles = new Roles(target.servers());
         this.effects = new FaultEffects(target.network());
         context.temp().atEnd(timer.executor()::shutdownNow);
         context.temp().atEnd(threads::stop);
@@ -127,7 +130,12 @@ public final class RealRun implements World, RunTrace {
             var process = new ClientProcess(context.recorder(), number, Operations.processesPerRound(spec.clients()));
             var random = new SplittableRandom(spec.seed() * 1_000_003 + number);
             clients.add(process);
-            threads.repeat(spec.rate() / (double) spec.clients(), random, target.client(number, process, random));
+            Runnable operation = target.client(number, process, random);
+            threads.repeat(spec.rate() / (double) spec.clients(), random, () -> {
+                if (!nemesis.isSilent()) {
+                    operation.run();
+                }
+            });
         }
         letTimePass();
         boolean isRepeatable = Rounds.canRepeat(plan.schedule());
@@ -160,8 +168,9 @@ public final class RealRun implements World, RunTrace {
                 });
     }
 
-    private void inject(Step step) {
+    private void inject(Step planned) {
         try {
+            Step step = roles.cast(planned);
             effects.count(step, onHit -> {
                 context.recorder().fault(step);
                 nemesis.inject(step, onHit);
@@ -174,7 +183,7 @@ public final class RealRun implements World, RunTrace {
             nemesis.clocksAfter(step.fault())
                     .forEach(reading -> context.recorder().observed("clock", reading));
         } catch (RuntimeException broken) {
-            timer.failed("the fault '" + step.faultText() + "' could not be injected: " + broken.getMessage());
+            timer.failed("the fault '" + planned.faultText() + "' could not be injected: " + broken.getMessage());
         }
     }
 

@@ -9,6 +9,7 @@ import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.nemesis.internal.FaultAim;
 import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
 import io.raftkv.jepsen.nemesis.internal.NemesisKind.Trait;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.jepsen.workload.internal.KeyspacesWorkload;
@@ -205,8 +206,20 @@ public record TestSpec(
     public Schedule schedule() {
         var schedule = Schedule.NONE;
         var aim = new FaultAim(Nemeses.names(nemesis));
+        boolean hasRoles = aim.kinds().contains(RoleSequences.NAME);
         for (Nemesis one : Nemeses.parse(nemesis)) {
             var random = new SplittableRandom(seed * 31 + one.name().hashCode());
+            if (one instanceof RoleSequences alone) {
+                Duration interval = program == null || program.faultInterval().isZero()
+                        ? alone.failover()
+                        : program.faultInterval();
+                var companions =
+                        aim.kinds().stream().filter(RoleSequences::isCompanion).toList();
+                schedule = schedule.and(new RoleSequences(companions, interval).schedule(random, nodes, time));
+                continue;
+            } else if (hasRoles && RoleSequences.isCompanion(one.name())) {
+                continue;
+            }
             schedule = schedule.and(
                     conditions == Conditions.DRAWN
                                     && !one.name().equals(FaultAim.LEARNER) // its cuts must outlast an election

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class CampaignTest {
     private Predicate<String> takesEffect = fault -> true;
     private IntFunction<List<Finding>> findingsOfRun = number -> List.of(RECOVERED);
     private int failedRequests;
+    private List<Pattern> known = List.of();
 
     @Test
     void aSearchWithoutATimeEndsWhenItsPlanIsComplete() throws Exception {
@@ -83,11 +85,40 @@ class CampaignTest {
     }
 
     @Test
-    void aFaultThatMissesByChanceIsRetriedEvenAfterTheTime() throws Exception {
+    void aFaultThatMissesByChanceIsNotRetriedAfterTheTime() throws Exception {
         takesEffect = fault -> tried.size() > 1;
 
-        assertThat(search(Duration.ZERO, false)).isEqualTo(Conclusion.GOOD);
-        assertThat(tried).containsExactly("kill", "kill");
+        assertThat(search(Duration.ZERO, false)).isEqualTo(Conclusion.UNKNOWN);
+        assertThat(tried).containsExactly("kill");
+    }
+
+    @Test
+    void aSearchGoesOnPastAKnownViolationAndSaysThatItHasSeenIt() throws Exception {
+        known = List.of(Pattern.compile("No snapshot"));
+        findingsOfRun =
+                number -> number == 1 ? List.of(violation("processes", "No snapshot found")) : List.of(RECOVERED);
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.GOOD);
+        assertThat(tried).isEqualTo(FAULTS);
+        assertThat(headline()).contains("no other violation", "1 had a violation that --known names");
+        assertThat(directory.resolve("violations/seed-1/index.html")).exists();
+    }
+
+    @Test
+    void aKnownViolationHidesNoOtherAndTheseAreGroupedByKind() throws Exception {
+        known = List.of(Pattern.compile("No snapshot"));
+        findingsOfRun = number -> List.of(
+                RECOVERED,
+                number == 1 ? violation("processes", "No snapshot found") : violation("set", number + " is lost"));
+
+        assertThat(search(null, false)).isEqualTo(Conclusion.VIOLATION);
+        assertThat(output.toString())
+                .contains("known: No snapshot; in 1 of the runs, seed 1")
+                .containsPattern("new: set: 2 is lost; in \\d of the runs, seed 2, 3");
+    }
+
+    private static Finding violation(String check, String text) {
+        return new Finding(check, new Verdict.Invalid(text));
     }
 
     @Test
@@ -170,7 +201,7 @@ class CampaignTest {
     @Test
     void progressIsShownWhileNoRunEnds() {
         var clock = new AtomicLong();
-        var options = new Campaign.Options(1, Duration.ofMinutes(10), false, false);
+        var options = new Campaign.Options(1, Duration.ofMinutes(10), false, false, List.of());
         var campaign = new Campaign("test", options, coverage, report(), clock::get);
         Worlds slow = (plan, progress) -> {
             clock.set(Duration.ofSeconds(11).toNanos());
@@ -200,7 +231,7 @@ class CampaignTest {
         var clock = new AtomicLong();
         var campaign = new Campaign(
                 "test",
-                new Campaign.Options(1, Duration.ofMinutes(10), false, false),
+                new Campaign.Options(1, Duration.ofMinutes(10), false, false, List.of()),
                 Coverage.ofRandom(List.of()),
                 report(),
                 clock::get);
@@ -241,7 +272,7 @@ class CampaignTest {
     })
     void aSearchIsOnlyGoodIfAllItsSequencesAre(String check, int failures, Conclusion expected) throws Exception {
         var clock = new AtomicLong();
-        var options = new Campaign.Options(1, Duration.ofMinutes(10), true, false);
+        var options = new Campaign.Options(1, Duration.ofMinutes(10), true, false, List.of());
         var campaign = new Campaign("test", options, Coverage.ofRandom(List.of()), report(), clock::get);
         var left = new AtomicInteger(failures);
         campaign.interleave(turn -> TestSpec.ofSequence("library", turn + 7), 2, (plan, progress) -> {
@@ -270,7 +301,7 @@ class CampaignTest {
     }
 
     private Conclusion search(Duration within, boolean requiresPlan) throws Exception {
-        return new Campaign("test", new Campaign.Options(1, within, true, requiresPlan), coverage, report())
+        return new Campaign("test", new Campaign.Options(1, within, true, requiresPlan, known), coverage, report())
                 .search(
                         this::open,
                         seed -> TestSpec.of(

@@ -12,6 +12,7 @@ import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.junit.SystemTest;
 import io.raftkv.jepsen.net.PacketRelay;
 import io.raftkv.jepsen.os.LoopDisks;
+import io.raftkv.jepsen.os.Shell;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.report.WrittenReport;
 import io.raftkv.jepsen.system.internal.SystemFile;
@@ -223,27 +224,6 @@ class SystemIT {
     }
 
     @Test
-    void serversThatRefuseEverythingAreGoodOnlyIfTheFileSaysSo() throws IOException {
-        Path server = directory.resolve("server.py");
-        Files.writeString(
-                server, Files.readString(server).replace("else forward)", "else lambda _: {'type': 'fail'})"));
-
-        Printed unsaid = run(system(CLIENT, ""), PAUSE);
-        Printed said = run(system(CLIENT, "leader-only: true"), PAUSE);
-
-        assertThat(unsaid.status()).as(unsaid.text()).isEqualTo(2);
-        assertThat(unsaid.text()).contains("n2, n3 never answered ok", "leader-only: true");
-        assertThat(said.status()).as(said.text()).isZero();
-        List<String> requests = report("history.jsonl")
-                .lines()
-                .filter(line -> line.contains("\"invoke\""))
-                .toList();
-        assertThat(requests.stream().filter(line -> line.contains("\"n1\"")).count())
-                .as("the clients find the leader")
-                .isGreaterThan(requests.size() * 2L / 3);
-    }
-
-    @Test
     void aWriteWhileAllServersAreStoppedShowsThatTheSignalsMissedThem() throws IOException {
         Path file = system(CLIENT, "");
         Files.writeString(directory.resolve("start.sh"), "(setsid \"$@\" &); exec sleep 1000");
@@ -387,6 +367,39 @@ class SystemIT {
         Printed printed = run(system, "0ms custom:nothing start at S2\n1000ms kill start kill S1\n");
 
         assertThat(printed.text()).contains("violation: availability: no write succeeded for", "without n1");
+    }
+
+    @Test
+    void aBurstReachesTheServerAndNoChecker() throws IOException {
+        Path server = directory.resolve("server.py");
+        Files.writeString(
+                server,
+                Files.readString(server)
+                        .replace("    with lock:", "    with lock:\n        print('key', key, flush=True)"));
+
+        Printed printed = run(system(CLIENT, ""), "1000ms load start overload 30\n1001ms load end overload 0\n");
+
+        assertThat(printed.status()).as(printed.text()).isZero();
+        assertThat(report("logs/n1.log").lines().filter(line -> line.endsWith("key 2147483647")))
+                .hasSizeGreaterThan(30);
+        assertThat(report("history.jsonl")).doesNotContain("2147483647");
+    }
+
+    @Test
+    void aCrashAtAnFsyncFindsTwoWritesThatBelongTogether() throws IOException {
+        assumeTrue(Shell.knows("strace") && Shell.isRootOnLinux(), "needs strace, and root to attach it");
+        Path server = directory.resolve("server.py");
+        Files.writeString(
+                server,
+                Files.readString(server)
+                        .replace(
+                                "file.write(json.dumps([key, values[key]]) + \"\\n\")",
+                                "file.write('['); file.flush(); os.fsync(file.fileno()); file.write(json.dumps([key, values[key]])[1:] + '\\n')"));
+
+        Printed printed = run(system(CLIENT, ""), "500ms crash-points start at S1\n", "--runs", "5");
+
+        assertThat(printed.text()).contains("violation: processes: n1 ended by itself");
+        assertThat(report("history.jsonl")).contains("n1 at fsync number");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -212,14 +213,7 @@ class SystemVerdictIT {
     @CsvSource({"none, 0, power-loss-all 1 of 1", "no-fsync, 1, lost everywhere"})
     void aPowerLossShowsAMissingFsync(String bug, int status, String text) throws Exception {
         assumeTrue(LoopDisks.whyUnavailable().isEmpty(), LoopDisks.whyUnavailable());
-        Files.copy(Path.of("src/test/resources/systems/server.py"), directory.resolve("server.py"));
-        Files.writeString(directory.resolve("system.yaml"), """
-                ports: 7000
-                start: python3 server.py ${name} ${data} ${port} ${n1.address} ${n1.port}
-                ready: {logs: serving}
-                client: python3 client.py ${address} ${port}
-                workload: lin-kv
-                """);
+        describePrimaryAndProxies(UnaryOperator.identity(), "");
         environment.put("BUG", bug);
 
         assertStatus(status, "--time 6s" + schedule("4000ms power-loss-all start power-loss all"));
@@ -234,6 +228,64 @@ class SystemVerdictIT {
         describeWorkload(workload, bug);
 
         assertStatus(status, "--nemesis none --time 4s");
+    }
+
+    @Test
+    void serversThatRefuseEverythingAreGoodOnlyIfTheFileSaysSo() throws Exception {
+        UnaryOperator<String> onlyAtLeader = code -> code.replace("else forward)", "else lambda _: {'type': 'fail'})");
+
+        describePrimaryAndProxies(onlyAtLeader, "");
+        assertStatus(2, "--nemesis none --time 2s");
+        assertThat(output).contains("n2, n3 never answered ok", "leader-only: true");
+
+        describePrimaryAndProxies(onlyAtLeader, "leader-only: true");
+        assertStatus(0, "--nemesis none --time 4s");
+        List<String> requests = Files.readAllLines(directory.resolve("report/history.jsonl")).stream()
+                .filter(line -> line.contains("\"invoke\""))
+                .toList();
+        assertThat(requests.stream().filter(line -> line.contains("\"n1\"")).count())
+                .as("the clients find the leader")
+                .isGreaterThan(requests.size() / 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"False, 0", "True, 1"})
+    void aServerThatWasDispensableMustStaySo(String becomesNeeded, int status) throws Exception {
+        String asksN3 = """
+                    if %s and was_restarted:
+                        with socket.create_connection((os.environ["N3"], 7000)) as n3:
+                            n3.sendall(b"\\n")
+                            n3.recv(1)
+                    key = request\
+                """.formatted(becomesNeeded);
+        describePrimaryAndProxies(
+                code -> code.replace("    key = request", asksN3)
+                        .replace("lock = ", "was_restarted = os.path.exists(path)\nlock = ")
+                        .replace(
+                                "            answer = (",
+                                "            if not line.strip():\n                return\n            answer = ("),
+                "env: {N3: '${n3.address}'}");
+
+        assertStatus(
+                status,
+                "--time 3s --checks failover"
+                        + schedule("2000ms restart start kill S1\n2000ms restart start restart S1"));
+
+        assertThat(output.contains("without n3, although they did when they were new"))
+                .isEqualTo(status == 1);
+    }
+
+    private void describePrimaryAndProxies(UnaryOperator<String> change, String more) throws IOException {
+        Files.writeString(
+                directory.resolve("server.py"),
+                change.apply(Files.readString(Path.of("src/test/resources/systems/server.py"))));
+        Files.writeString(directory.resolve("system.yaml"), """
+                ports: 7000
+                start: python3 server.py ${name} ${data} ${port} ${n1.address} ${n1.port}
+                ready: {logs: serving}
+                client: python3 client.py ${address} ${port}
+                workload: lin-kv
+                """ + more);
     }
 
     @Test

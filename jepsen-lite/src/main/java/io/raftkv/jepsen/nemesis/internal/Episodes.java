@@ -151,6 +151,12 @@ final class Episodes {
         return new Episode(steps, List.of());
     }
 
+    static Episode load(RandomGenerator random, Victims victims) {
+        return random.nextBoolean()
+                ? Episode.of(RoleSequences.burst(random), new Fault.Overload(0))
+                : Episode.of(new Fault.Silence(), new Fault.HealClients());
+    }
+
     static Episode lostWrites(RandomGenerator random, Victims victims) {
         return new Episode(
                 List.of(new Fault.DiskLie(Target.Group.ALL), new Fault.PowerLoss(Target.Group.ALL)), HEAL_DISKS);

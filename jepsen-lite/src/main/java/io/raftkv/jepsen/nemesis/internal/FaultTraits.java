@@ -50,6 +50,7 @@ public record FaultTraits(
                         links.delay().isZero() && links.lossPercent() == 0,
                         Effect.OVER_TIME,
                         null);
+            case Fault.Silence() -> new FaultTraits(null, Fault.HealClients.class, false, Effect.OVER_TIME, null);
             // A clock keeps its reading, so it does not jump again.
             case Fault.ClockJump(var target, var by) -> ofClock(target, by.isZero(), Effect.AT_ONCE, null);
             case Fault.ClockDrift(var target, long parts) ->

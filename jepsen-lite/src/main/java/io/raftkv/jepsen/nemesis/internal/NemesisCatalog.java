@@ -379,7 +379,31 @@ public final class NemesisCatalog {
                             SystemNemeses::outages))
                     .onlyIn(SIMULATION, PROCESS, SYSTEM)
                     .needs(3)
-                    .with(Trait.ON_REQUEST));
+                    .with(Trait.ON_REQUEST),
+            Family.OUTAGE
+                    .of(RoleSequences.ALONE)
+                    .needs(3)
+                    .with(Trait.ON_REQUEST)
+                    .in(Pool.SYSTEM_SEARCH, 17),
+            Family.LOAD
+                    .of(new RecurringNemesis(
+                            RoleSequences.LOAD,
+                            "extra clients send a burst of writes without waiting, or all clients are silent",
+                            Episodes::load))
+                    .onlyIn(SIMULATION, PROCESS, SYSTEM)
+                    .with(Trait.ON_REQUEST)
+                    .in(Pool.SYSTEM_SEARCH, 18),
+            Family.OPERATOR
+                    .of(new SystemNemeses.WholeRun(
+                            SystemNemeses.CRASH_POINTS,
+                            "again and again, a server is killed at an fsync, a rename or a line of its log, and restarted",
+                            (nodes, length) -> List.of(new Step(
+                                    length.dividedBy(10),
+                                    SystemNemeses.CRASH_POINTS,
+                                    Step.Phase.START,
+                                    Step.actionAt(Target.Group.ALL)))))
+                    .onlyIn(SYSTEM)
+                    .in(Pool.SYSTEM_SEARCH, 19));
 
     /** All but the custom ones, in the order of the manual. */
     public static final List<NemesisKind> ALL = Stream.concat(

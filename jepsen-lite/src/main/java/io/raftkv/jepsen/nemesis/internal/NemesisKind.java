@@ -36,7 +36,7 @@ public record NemesisKind(
         PACKET,
         KILL,
         PAUSE,
-        /** The loss of each server in turn. */
+        /** The loss of one server after the other. */
         OUTAGE,
         POWER_LOSS,
         CLOCK,
@@ -45,6 +45,8 @@ public record NemesisKind(
         DAMAGE,
         /** Needs the server's API. */
         SERVICE,
+        /** Bursts and silences of clients. */
+        LOAD,
         BAD_CLIENTS,
         KEYSPACE,
         /** Runs commands from the file of a system. */

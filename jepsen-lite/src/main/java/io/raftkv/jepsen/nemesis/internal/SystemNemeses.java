@@ -21,6 +21,7 @@ public final class SystemNemeses {
     public static final String GRACEFUL_STOP = "graceful-stop";
     public static final String ROLLING_UPGRADE = "rolling-upgrade";
     public static final String DISK_TRUNCATE = "disk-truncate";
+    public static final String CRASH_POINTS = "crash-points";
     public static final String ROLLING_OUTAGE = "rolling-outage";
 
     /** The prefix of the faults that the file of a system defines. */

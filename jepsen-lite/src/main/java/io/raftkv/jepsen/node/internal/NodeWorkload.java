@@ -68,6 +68,11 @@ public interface NodeWorkload {
         return finalRequests("").getFirst();
     }
 
+    /** A write that no checker looks at, however often it is repeated; empty if the workload has none. */
+    default Optional<NodeRequest> uncheckedWrite() {
+        return Optional.empty();
+    }
+
     Checker checker();
 
     /** Unknown if the history lacks the situation in which the {@link #checker} could find a violation. */

@@ -243,6 +243,7 @@ public final class NodeWorkloads {
 
     private static final class Registers implements NodeWorkload {
         private static final long VALUES = 5;
+        private static final long UNUSED_KEY = Integer.MAX_VALUE;
 
         private final Keys keys;
 
@@ -314,6 +315,11 @@ public final class NodeWorkloads {
         @Override
         public NodeRequest probe() {
             return read(0);
+        }
+
+        @Override
+        public Optional<NodeRequest> uncheckedWrite() {
+            return Optional.of(write(UNUSED_KEY, 0));
         }
 
         @Override

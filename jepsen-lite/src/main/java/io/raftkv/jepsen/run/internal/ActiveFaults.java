@@ -179,6 +179,11 @@ public final class ActiveFaults {
                         : Narration.of(cut.links) + (cut.every.isZero() ? "" : ", on and off"));
     }
 
+    /** Whether the clients must begin no operation. */
+    public boolean isSilent() {
+        return active.stream().anyMatch(fault -> fault.step.fault() instanceof Fault.Silence);
+    }
+
     /** The partitions in force, the oldest first. */
     public List<Cut> cuts() {
         return active.stream().map(Active::cut).filter(Objects::nonNull).toList();

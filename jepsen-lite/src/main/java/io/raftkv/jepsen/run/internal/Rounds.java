@@ -35,6 +35,7 @@ public final class Rounds {
             Fault.HealNetwork.class,
             Fault.ClientLinks.class,
             Fault.HealClients.class,
+            Fault.Silence.class,
             Fault.ClockDrift.class,
             Fault.ClockJump.class,
             Fault.ClockFreeze.class,

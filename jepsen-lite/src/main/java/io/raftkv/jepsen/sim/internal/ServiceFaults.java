@@ -50,6 +50,7 @@ final class ServiceFaults {
             case Fault.BadClients onlyReal -> noEffect();
             case Fault.ClientLinks links -> noEffect();
             case Fault.HealClients heal -> noEffect();
+            case Fault.Silence silence -> noEffect();
             case Fault.OfKeyspaces ofOthers -> noEffect();
         };
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,7 @@ final class SimulatedClient<A extends Invocation> {
     /**
      * Performs one operation after the other until {@code endNanos}, {@code rate} in a second or as many as possible.
      */
-    void keepAsking(LongSupplier endNanos, double rate, Operations operations) {
+    void keepAsking(LongSupplier endNanos, double rate, Predicate<Operations.Start> isWanted) {
         long pause = (long) (pauses.nextDouble() * 2 * NANOS_PER_SECOND / Math.min(rate, MAX_RATE));
         simulation.schedule(pause, () -> {
             if (simulation.now() >= endNanos.getAsLong()) {
@@ -94,10 +95,10 @@ final class SimulatedClient<A extends Invocation> {
             // Drawn even if the operation is left out, so that leaving it out does not change later ones.
             A operation = generator.next(choices, client);
             int place = choosePlace();
-            if (!process.waits() && operations.include(new Operations.Start(simulation.now(), client))) {
+            if (!process.waits() && isWanted.test(new Operations.Start(simulation.now(), client))) {
                 var unused = begin(operation, place);
             }
-            keepAsking(endNanos, rate, operations);
+            keepAsking(endNanos, rate, isWanted);
         });
     }
 

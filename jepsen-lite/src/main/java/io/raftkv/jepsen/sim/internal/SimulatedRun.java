@@ -14,6 +14,7 @@ import io.raftkv.jepsen.run.internal.ClientProcess;
 import io.raftkv.jepsen.run.internal.Examination;
 import io.raftkv.jepsen.run.internal.KeyspaceTally;
 import io.raftkv.jepsen.run.internal.Recorder;
+import io.raftkv.jepsen.run.internal.Roles;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.invariant.DeposedLeaders;
 import io.raftkv.jepsen.sim.invariant.ReadIndexWatch;
@@ -69,6 +70,7 @@ public final class SimulatedRun<A extends Invocation> {
     private final Generator<A> generator;
     private final FaultInjector injector;
     private final ActiveFaults active;
+    private final Roles roles;
     private final SimulationProbe recovery;
     private final Recorder recorder;
     private final AnswerWatch answers;
@@ -94,6 +96,7 @@ public final class SimulatedRun<A extends Invocation> {
         this.hints = simulation.random("hints");
         this.injector = new FaultInjector(simulation, cluster());
         this.active = new ActiveFaults(cluster(), simulation::now);
+        this.roles = new Roles(cluster());
         this.clientNetwork = new ClientNetwork(simulation);
         this.recovery = new SimulationProbe(simulation, this.servers, injector, new LastRequests());
         this.recorder = new Recorder(simulation::now);
@@ -177,7 +180,8 @@ public final class SimulatedRun<A extends Invocation> {
         for (int number = 0; number < count; number++) {
             var client = client(number, count, cluster()::ids);
             clients.add(client);
-            client.keepAsking(() -> clientsEnd, rate / (double) count, operations);
+            client.keepAsking(
+                    () -> clientsEnd, rate / (double) count, start -> !active.isSilent() && operations.include(start));
         }
         var round = new AtomicInteger(FIRST_ROUND_OF_JOBS);
         servers.startHooks(recorder, () -> count + round.getAndIncrement() * Operations.processesPerRound(count));
@@ -245,7 +249,7 @@ public final class SimulatedRun<A extends Invocation> {
         if (isRecovering) {
             return;
         }
-        Optional<Fault> accepted = Optional.of(step.fault())
+        Optional<Fault> accepted = Optional.of(roles.cast(step).fault())
                 .filter(fault -> AffordableDamage.isAffordable(cluster(), fault))
                 .flatMap(servers::accept);
         if (accepted.isPresent()) {
@@ -322,6 +326,7 @@ public final class SimulatedRun<A extends Invocation> {
     private BooleanSupplier injectIntoService(Fault.OfService fault) {
         return switch (fault) {
             case Fault.ClientLinks links -> clientNetwork.begin(links);
+            case Fault.Silence() -> Boolean.TRUE::booleanValue;
             case Fault.HealClients() -> {
                 clientNetwork.heal();
                 active.of(Fault.ClientLinks.class).forEach(this::carryOut);

@@ -81,7 +81,9 @@ final class MajorityMonitor {
                 .collect(Collectors.toSet());
         isClaimSuspended = active.of(Fault.class).stream()
                 .map(Step::fault)
-                .anyMatch(fault -> fault instanceof Fault.ClientLinks || ProcessNemesis.isOfClocks(fault));
+                .anyMatch(fault -> fault instanceof Fault.ClientLinks
+                        || fault instanceof Fault.Silence
+                        || ProcessNemesis.isOfClocks(fault));
     }
 
     synchronized void stop() {

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -36,6 +37,7 @@ final class OperatorFaults {
 
     private final SystemDescription system;
     private final SystemServers servers;
+    private final SystemMachines machines;
     private final RunContext run;
     private final Map<String, Worker> workers = new ConcurrentHashMap<>();
     private final Queue<Long> underCustomFault = new ConcurrentLinkedQueue<>();
@@ -54,7 +56,8 @@ final class OperatorFaults {
         }
     }
 
-    OperatorFaults(SystemDescription system, SystemServers servers, RunContext run) {
+    OperatorFaults(SystemDescription system, SystemServers servers, SystemMachines machines, RunContext run) {
+        this.machines = machines;
         this.system = system;
         this.servers = servers;
         this.run = run;
@@ -66,7 +69,7 @@ final class OperatorFaults {
         submit(action.nemesis(), worker, () -> {
             if (action.phase() == Step.Phase.END) {
                 worker.repair();
-            } else if (!isHealed() && begin(action, worker.repairs())) {
+            } else if (!isHealed() && begin(action, worker.repairs(), onHit)) {
                 onHit.run();
             }
         });
@@ -90,13 +93,41 @@ final class OperatorFaults {
         });
     }
 
-    private boolean begin(Step action, Queue<Runnable> repairs) {
+    private boolean begin(Step action, Queue<Runnable> repairs, Runnable onHit) {
         Target target = action.actionTarget();
         return switch (action.nemesis()) {
             case SystemNemeses.GRACEFUL_STOP -> ProcessNemesis.each(servers, target, id -> stop(id, repairs));
             case SystemNemeses.ROLLING_UPGRADE -> upgrade(target.in(servers));
+            case SystemNemeses.CRASH_POINTS -> crashUntilHealed(target.in(servers), onHit);
             default -> ProcessNemesis.each(servers, target, id -> beginCustom(action, id, repairs));
         };
+    }
+
+    /** One crash in three follows the restart of the same server at once, so that it meets its recovery. */
+    private boolean crashUntilHealed(List<Long> ids, Runnable onHit) {
+        var random = new SplittableRandom(run.plan().spec().seed());
+        var points = new CrashPoints(servers, machines, random);
+        long id = ids.getFirst();
+        while (!isHealed() && servers.table().crashes().isEmpty()) {
+            if (servers.table().isRunning(id) && servers.reserve(id)) {
+                String name = servers.place(id).name();
+                run.recorder()
+                        .observed("crash", name + " at " + points.crash(id).orElse("no particular point"));
+                onHit.run();
+                servers.release(id);
+            }
+            if (random.nextInt(3) > 0) {
+                long restarted = id;
+                Poll.until(
+                        system.faultInterval(),
+                        () -> isHealed() || servers.whyNotReady(restarted).isEmpty());
+                Poll.pause(Duration.ofMillis(
+                        random.nextLong(1, 2 + system.faultInterval().toMillis() / 3)));
+                id = ids.get(random.nextInt(ids.size()));
+            }
+            Poll.pause(BETWEEN_TRIES.dividedBy(5));
+        }
+        return false;
     }
 
     private boolean stop(long id, Queue<Runnable> repairs) {
@@ -173,7 +204,7 @@ final class OperatorFaults {
         if (role == CustomFault.Role.ANY) {
             return planned;
         }
-        List<Long> leaders = servers.leaders();
+        List<Long> leaders = servers.recentLeaders();
         return Stream.concat(Stream.of(planned), servers.ids().stream())
                 .filter(id -> !leaders.isEmpty() && leaders.contains(id) == (role == CustomFault.Role.LEADER))
                 .findFirst()

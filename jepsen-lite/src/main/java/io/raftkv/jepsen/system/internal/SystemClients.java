@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * The clients of a described system, and the requests that they make. Thread-safe.
@@ -133,6 +135,24 @@ final class SystemClients {
                 + Objects.requireNonNull(first).getMessage()
                 + (AttachedClient.TIMED_OUT.equals(first.getMessage()) ? " (does it flush its output?)" : "")
                 + clientLog.end(6);
+    }
+
+    /** Asks one client of each other server for a write that is no part of the history, or else for a read. */
+    String whyNoneServesWithout(String absent) {
+        NodeRequest request = workload.uncheckedWrite().orElseGet(workload::probe);
+        var replies = new ConcurrentSkipListMap<String, Reply>();
+        var threads = new ClientThreads();
+        clients.subList(0, plan.spec().nodes()).stream()
+                .filter(client -> !client.server().equals(absent))
+                .forEach(client -> threads.start(() -> replies.put(client.server(), client.ask(request))));
+        threads.join();
+        return replies.values().stream().anyMatch(reply -> reply.answer() != null)
+                ? ""
+                : replies.entrySet().stream()
+                        .map(reply -> reply.getKey() + ": "
+                                + Objects.requireNonNull(reply.getValue().failure())
+                                        .getMessage())
+                        .collect(Collectors.joining("; "));
     }
 
     /** Performs the next operation of the workload. */

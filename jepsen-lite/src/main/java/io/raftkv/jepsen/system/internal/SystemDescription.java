@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Latency;
@@ -149,7 +150,7 @@ public record SystemDescription(
     public Duration lengthOf(String nemesis, int nodes) {
         return writesResumeWithin != null && Nemeses.names(nemesis).contains(SystemNemeses.ROLLING_OUTAGE)
                 ? SystemNemeses.lengthOfRollingOutage(nodes, writesResumeWithin.plus(BEYOND_THE_CLAIM))
-                : faultInterval.multipliedBy(6);
+                : faultInterval.multipliedBy(Nemeses.names(nemesis).contains(RoleSequences.NAME) ? 4 : 6);
     }
 
     /** Where all commands run. */

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
 import io.raftkv.jepsen.nemesis.internal.NemesisKind.Family;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.ServerLocation;
@@ -54,6 +55,7 @@ final class SystemFaults implements TargetFaults {
     private final Map<Damage, Map<String, Boolean>> kinds = new ConcurrentHashMap<>();
 
     private final Map<Long, StoredFiles> files = new HashMap<>();
+    private Optional<Bursts> bursts = Optional.empty();
 
     SystemFaults(
             SystemWorld world,
@@ -73,6 +75,15 @@ final class SystemFaults implements TargetFaults {
         this.random = new SplittableRandom(run.plan().spec().seed());
     }
 
+    /** Must be called before the clients begin, if the schedule has a burst. */
+    void prepareBursts(Optional<Bursts> recorded) {
+        bursts = recorded;
+        if (bursts.isEmpty()) {
+            progress.accept(
+                    "bursts are left out, because the client's write did not go to its own ${address} and ${port}");
+        }
+    }
+
     /** Must be called before the clients begin. The files that change afterwards hold the clients' data. */
     void noteFiles() {
         servers.ids()
@@ -89,6 +100,8 @@ final class SystemFaults implements TargetFaults {
             case Fault.DiskCorrupt corrupt -> whyImpossible("disk-corrupt");
             case Fault.ClientLinks links -> whyImpossible("client-partition");
             case Fault.HealClients heal -> "";
+            case Fault.Silence silence -> "";
+            case Fault.Overload burst -> whyImpossible(RoleSequences.LOAD);
             default ->
                 needsApi(fault)
                         ? "the tester does not know the API of a described system: add a command for it to custom-faults"
@@ -119,6 +132,7 @@ final class SystemFaults implements TargetFaults {
                         servers,
                         target,
                         id -> damage(id, Damage.BIT_FLIP, filesOf(id).last(prefix)));
+            case Fault.Overload(int count) -> count > 0 && burst(count);
             case Fault.Rebuild rebuild -> false; // a server that refuses its files stays down
             default -> throw new IllegalStateException("impossible: " + fault.text());
         };
@@ -131,6 +145,14 @@ final class SystemFaults implements TargetFaults {
         } else if (each(servers, action.actionTarget(), id -> damage(id, Damage.TRUNCATION, Optional.empty()))) {
             onHit.run();
         }
+    }
+
+    /** Only the leader gets it, because requests that wait at other servers would reach its successor. */
+    private boolean burst(int count) {
+        List<Long> targets = servers.canTellLeader() ? servers.recentLeaders() : servers.ids();
+        bursts.ifPresent(recorded ->
+                recorded.send(count, targets.stream().map(servers::place).toList()));
+        return bursts.isPresent() && !targets.isEmpty();
     }
 
     private boolean cutPower(Target target) {

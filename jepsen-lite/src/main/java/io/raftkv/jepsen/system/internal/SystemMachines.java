@@ -5,6 +5,7 @@ import io.raftkv.common.ProgressDeadline;
 import io.raftkv.jepsen.net.NamespaceNetwork;
 import io.raftkv.jepsen.net.ProcessNetwork;
 import io.raftkv.jepsen.net.ProxyNetwork;
+import io.raftkv.jepsen.net.Repeater;
 import io.raftkv.jepsen.os.Launch;
 import io.raftkv.jepsen.os.LoopDisks;
 import io.raftkv.jepsen.os.ServerLocation;
@@ -120,15 +121,42 @@ final class SystemMachines {
 
     /** Starts a command of the description for a server, on its machine or where no fault applies. Both its outputs are joined. */
     TestedProcess start(List<String> command, ServerLocation server, boolean isOnServer, Map<String, String> more) {
-        return watched(network.at(isOnServer ? server : null, launch(command, server, isOnServer, more)), true);
+        return watched(
+                network.at(isOnServer ? server : null, launch(command, placeholders(server, isOnServer), more)), true);
     }
 
     TestedProcess startClient(ServerLocation server) {
-        return watched(network.atClients(launch(system.client(), server, false, Map.of())), false);
+        return watched(network.atClients(launch(system.client(), placeholders(server, false), Map.of())), false);
     }
 
-    private Launch launch(List<String> command, ServerLocation server, boolean isOnServer, Map<String, String> more) {
-        Placeholders values = placeholders(server, isOnServer);
+    /** Starts a {@link Repeater} beside the clients, whose loopback is their own. Only with network namespaces. */
+    TestedProcess startRepeater() {
+        var command =
+                Repeater.command(system.ports().values().stream().distinct().toList());
+        return watched(network.atClients(Launch.of(command, Map.of())), false);
+    }
+
+    /** Starts a client that takes the {@link Repeater} for its server. */
+    TestedProcess startRecordedClient(ServerLocation server) {
+        Placeholders usual = placeholders(server, false);
+        var values = new Placeholders(
+                usual.servers(),
+                portNames,
+                system.peers(),
+                usual.number(),
+                usual.directory(),
+                (number, name) -> number == usual.number()
+                        ? new InetSocketAddress(ServerLocation.LOOPBACK, port(server, name))
+                        : usual.addresses().of(number, name));
+        return watched(network.atClients(launch(system.client(), values, Map.of())), false);
+    }
+
+    /** Starts a program of the tester with the rights that it has over the servers. */
+    TestedProcess startTool(List<String> command) {
+        return watched(Launch.of(command, Map.of()), true);
+    }
+
+    private Launch launch(List<String> command, Placeholders values, Map<String, String> more) {
         var environment = new HashMap<>(more);
         system.environment().forEach((name, value) -> environment.put(name, values.text(value)));
         var words = new ArrayList<>(system.avoidsRoot() && Shell.isRootOnLinux() ? AS_NOBODY : List.of());

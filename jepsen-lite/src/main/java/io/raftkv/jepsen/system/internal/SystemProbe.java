@@ -41,6 +41,7 @@ final class SystemProbe extends RealProbe {
     private final SystemServers servers;
     private final SystemClients clients;
     private final Duty duty;
+    private final Supplier<Optional<Verdict>> failover;
 
     /** One for each server, which uses the client with the same index. */
     private final List<ClientProcess> readers;
@@ -52,9 +53,16 @@ final class SystemProbe extends RealProbe {
 
     private UnaryOperator<Verdict> withLimit = UnaryOperator.identity();
 
-    SystemProbe(RunContext run, NodeWorkload workload, SystemServers servers, SystemClients clients, Duty duty) {
+    SystemProbe(
+            RunContext run,
+            NodeWorkload workload,
+            SystemServers servers,
+            SystemClients clients,
+            Duty duty,
+            Supplier<Optional<Verdict>> failover) {
         super(run, servers.table());
         this.duty = duty;
+        this.failover = failover;
         this.workload = workload;
         this.servers = servers;
         this.clients = clients;
@@ -160,6 +168,11 @@ final class SystemProbe extends RealProbe {
             }
         }
         return true;
+    }
+
+    @Override
+    public Optional<Verdict> afterSettling() {
+        return failover.get();
     }
 
     private List<Long> unreadyDamaged() {

@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The servers of a described system: prepares, starts and stops them, and asks them whether they are ready and who leads. */
 final class SystemServers implements ServerProcesses {
@@ -46,6 +47,10 @@ final class SystemServers implements ServerProcesses {
 
     /** How long a server may take to stop gracefully. */
     private static final Duration TO_STOP = Poll.LIMIT.dividedBy(2);
+
+    private static final Duration A_MOMENT = Duration.ofSeconds(1);
+
+    private record Leaders(List<Long> ids, long nanos) {}
 
     /** One start of a server. If it {@code mayExit}, a fault has given it a reason. */
     private record Incarnation(
@@ -77,6 +82,7 @@ final class SystemServers implements ServerProcesses {
 
     private long outages;
     private volatile long outage;
+    private volatile @Nullable Leaders latestLeaders;
 
     /**
      * Starts nothing yet.
@@ -373,7 +379,7 @@ final class SystemServers implements ServerProcesses {
     private Optional<String> crashOf(long id, int exitCode) {
         if (requireNonNull(latest.get(id)).mayExit().get()) {
             log(id).add("ended with exit status " + exitCode + ", which its fault allows");
-            if (exitCode != 0 || !reserved.contains(id)) {
+            if (!reserved.contains(id)) {
                 table.addAllowedExit(
                         place(id).name() + " ended with exit status " + exitCode + ", which its fault allows");
             }
@@ -447,7 +453,14 @@ final class SystemServers implements ServerProcesses {
                         .toList();
         String names = leaders.stream().map(id -> place(id).name()).collect(Collectors.joining(", "));
         onLeaders.accept(leaders.isEmpty() ? "nobody" : names + (leader == null ? ", chosen at random" : ""));
+        latestLeaders = new Leaders(leaders, System.nanoTime());
         return leaders;
+    }
+
+    /** The same, but it does not ask again within a moment, which would let the next step of a sequence come too late. */
+    List<Long> recentLeaders() {
+        Leaders known = latestLeaders;
+        return known != null && System.nanoTime() - known.nanos() < A_MOMENT.toNanos() ? known.ids() : leaders();
     }
 
     private Map<Long, String> askRunning(Probe leader) {

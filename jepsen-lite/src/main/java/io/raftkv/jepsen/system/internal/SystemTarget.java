@@ -28,12 +28,15 @@ import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.internal.ClientProcess;
+import io.raftkv.raft.sim.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -41,7 +44,10 @@ import java.util.random.RandomGenerator;
 /** The servers of a described system. The time of the history and logs is 0 when the clients begin. */
 final class SystemTarget implements Target {
 
+    private static final Duration SHORTEST_PATIENCE = Duration.ofSeconds(10);
+
     private final SystemWorld world;
+    private final Failover failover;
     private final Consumer<String> progress;
     private final NodeWorkload workload;
     private final SystemClients clients;
@@ -79,9 +85,20 @@ final class SystemTarget implements Target {
                 names -> run.recorder().observed("leaders", names));
         temp.atEnd(servers.table()::close);
         this.clients = new SystemClients(world, run, workload, machines, servers);
+        this.failover = new Failover(
+                run,
+                servers,
+                clients,
+                Collections.max(
+                        List.of(SHORTEST_PATIENCE, system.faultInterval().multipliedBy(2))));
         this.recovery = new SystemProbe(
-                run, workload, servers, clients, system.isLeaderOnly() ? Duty.LEADER_ONLY : Duty.EXPECTED_OF_ALL);
-        this.operator = new OperatorFaults(system, servers, run);
+                run,
+                workload,
+                servers,
+                clients,
+                system.isLeaderOnly() ? Duty.LEADER_ONLY : Duty.EXPECTED_OF_ALL,
+                this::checkFailover);
+        this.operator = new OperatorFaults(system, servers, machines, run);
         this.monitor = new MajorityMonitor(servers, operator::affects, run);
         this.faults = new SystemFaults(world, run, servers, machines.disks(), operator, monitor);
     }
@@ -121,12 +138,33 @@ final class SystemTarget implements Target {
         servers.bootstrap();
         requireAtStart(clients::whyNoneServes);
         requireAtStart(servers::whyNoLeader);
+        if (checksFailover() && !world.dispensable().containsKey(plan.spec().nodes())) {
+            world.dispensable().put(plan.spec().nodes(), failover.dispensable());
+            requireAtStart(clients::whyNoneServes);
+            requireAtStart(servers::whyNoLeader);
+        }
+        if (plan.schedule().steps().stream().anyMatch(step -> step.fault() instanceof Fault.Overload)) {
+            faults.prepareBursts(
+                    workload.uncheckedWrite().flatMap(write -> Bursts.of(write, world.system(), machines)));
+        }
         faults.noteFiles();
         timer.reset();
         if (world.system().writesResumeWithin() != null) {
             monitor.start();
         }
         return new Verdict.Valid("the servers are ready");
+    }
+
+    private boolean checksFailover() {
+        return plan.spec().checks().contains(Failover.CHECK) && plan.spec().nodes() > 1;
+    }
+
+    private Optional<Verdict> checkFailover() {
+        return checksFailover()
+                        && servers.ids().stream().noneMatch(servers::isDamaged)
+                        && servers.table().crashes().isEmpty()
+                ? failover.check(world.dispensable().getOrDefault(plan.spec().nodes(), List.of()))
+                : Optional.empty();
     }
 
     private void startTogether(List<Long> ids) {

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.system.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.internal.NemesisCatalog;
 import io.raftkv.jepsen.nemesis.internal.NemesisKind;
@@ -7,6 +9,7 @@ import io.raftkv.jepsen.nemesis.internal.NemesisKind.Family;
 import io.raftkv.jepsen.nemesis.internal.NemesisKind.Mode;
 import io.raftkv.jepsen.nemesis.internal.NemesisKind.Pool;
 import io.raftkv.jepsen.nemesis.internal.NemesisKind.Trait;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.net.Namespaces;
 import io.raftkv.jepsen.net.PacketRelay;
@@ -24,9 +27,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,8 +41,16 @@ import org.jspecify.annotations.Nullable;
  * Runs tests of a system that a file describes.
  *
  * @param connector makes clients in this JVM; null for the program that the file names
+ * @param dispensable by the number of servers, those that the others could do without when they were new. The first run fills it
  */
-public record SystemWorld(SystemDescription system, NetworkKind network, SystemClient.@Nullable Connector connector) {
+public record SystemWorld(
+        SystemDescription system,
+        NetworkKind network,
+        SystemClient.@Nullable Connector connector,
+        Map<Integer, List<Long>> dispensable) {
+
+    /** The checks that a test of a described system can ask for. A search has them all. */
+    public static final List<String> CHECKS = List.of(Failover.CHECK);
 
     /** The name of the finding that says which faults took effect. */
     public static final String FAULTS = "faults";
@@ -78,7 +91,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         }
         String problem = wanted == NetworkKind.PROXY ? "--network proxy was given" : Namespaces.problem();
         if (problem.isEmpty()) {
-            return new SystemWorld(system, NetworkKind.NAMESPACES, connector);
+            return new SystemWorld(system, NetworkKind.NAMESPACES, connector, new ConcurrentHashMap<>());
         } else if (wanted == NetworkKind.NAMESPACES) {
             throw new HarnessException(problem);
         } else if (!system.allowsProxies()) {
@@ -89,7 +102,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         if (wanted == null) {
             notes.accept("note: the servers run on loopback with proxies between them, because " + problem);
         }
-        return new SystemWorld(system, NetworkKind.PROXY, connector);
+        return new SystemWorld(system, NetworkKind.PROXY, connector, new ConcurrentHashMap<>());
     }
 
     /** The only server that the client's command names, for a network that does not count the clients' traffic. */
@@ -141,6 +154,10 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
                 servers < kind.minServers() ? "it hits a minority, so it needs at least three servers" : "";
             case OPERATOR -> kind.has(Trait.NEEDS_UPGRADE) && !hasUpgrade() ? "add upgrade to " + system.file() : "";
             case SERVICE, BAD_CLIENTS, KEYSPACE -> "the tester does not know the API of a described system";
+            case LOAD ->
+                network == NetworkKind.PROXY || connector != null
+                        ? "it needs --network namespaces, and a program as the client"
+                        : system.workload().equals("lin-kv") ? "" : "it needs the workload lin-kv";
             case PARTITION, KILL, PAUSE -> "";
         };
     }
@@ -206,6 +223,10 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         if (owed.contains(SystemNemeses.ROLLING_OUTAGE)) {
             return List.of(SystemNemeses.ROLLING_OUTAGE); // alone, because another fault would cut its outages short
         }
+        if (owed.contains(RoleSequences.NAME)
+                && OPENING.stream().noneMatch(opening -> owed.contains(opening.getFirst()))) {
+            return withRoles(servers, 0);
+        }
         return OPENING.stream()
                 .filter(opening ->
                         owed.contains(opening.getFirst()) && kinds(servers).containsAll(opening))
@@ -214,6 +235,28 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
                                 owed.stream().filter(SystemWorld::isOfNetwork).limit(1),
                                 owed.stream().filter(kind -> !isOfNetwork(kind)).limit(1))
                         .toList());
+    }
+
+    /**
+     * The faults of a run with sequences over roles: load, and in turn each operation of the system that leaves its server running.
+     * Empty if the search has no such sequences.
+     */
+    public List<String> withRoles(int servers, long turn) {
+        List<String> kinds = kinds(servers);
+        List<String> operations = kinds.stream()
+                .filter(kind -> system.customFaults().containsKey(kind)
+                        && requireNonNull(system.customFaults().get(kind)).server()
+                                == SystemDescription.CustomFault.Effect.KEEP)
+                .toList();
+        return kinds.contains(RoleSequences.NAME)
+                ? Stream.concat(
+                                Stream.of(RoleSequences.NAME, RoleSequences.LOAD)
+                                        .filter(kinds::contains),
+                                operations.stream()
+                                        .skip(Math.floorMod(turn, Math.max(1, operations.size())))
+                                        .limit(1))
+                        .toList()
+                : List.of();
     }
 
     private static boolean isOfNetwork(String kind) {

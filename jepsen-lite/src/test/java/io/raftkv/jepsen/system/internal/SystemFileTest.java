@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,7 +145,7 @@ class SystemFileTest {
     void aSearchOwesTheFaultsForWhichTheFileHasCommandsOrAClaim() throws IOException {
         var system = read(PLAIN + "stop: int\nupgrade: sh\ncustom-faults: {failover: sh}\nwrites-resume-within: 8s");
 
-        assertThat(new SystemWorld(system, ProcessOptions.NetworkKind.NAMESPACES, null).kinds(3))
+        assertThat(new SystemWorld(system, ProcessOptions.NetworkKind.NAMESPACES, null, Map.of()).kinds(3))
                 .endsWith("graceful-stop", "rolling-upgrade", "custom:failover", "rolling-outage");
         assertThat(system.test("rolling-outage", 1).schedule().toString())
                 .hasLineCount(12)
@@ -153,7 +154,7 @@ class SystemFileTest {
 
     @Test
     void aSearchOwesNoPowerLossIfTheServersKeepTheirFilesElsewhere() throws IOException {
-        assertThat(new SystemWorld(read(PLAIN), ProcessOptions.NetworkKind.NAMESPACES, null).kinds(3))
+        assertThat(new SystemWorld(read(PLAIN), ProcessOptions.NetworkKind.NAMESPACES, null, Map.of()).kinds(3))
                 .doesNotContain("power-loss", "power-loss-all");
         assertThat(read(PLAIN + "env: {HOME: '${data}'}").namesItsDirectory()).isTrue();
     }

@@ -241,7 +241,10 @@ public sealed interface Fault {
         }
     }
 
-    /** Restores all links of the clients and their good conditions. */
+    /** The clients begin no more operations. */
+    record Silence() implements OfService {}
+
+    /** Restores all links of the clients and their good conditions, and ends their silence. */
     record HealClients() implements OfService {}
 
     // Keyspaces.

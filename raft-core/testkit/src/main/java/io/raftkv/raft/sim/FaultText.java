@@ -66,6 +66,7 @@ final class FaultText {
             case Fault.ClientLinks(var client, var way, var delay, var loss) ->
                 "client-links " + (client == 0 ? ALL : CLIENT + client) + " " + way + " delay " + write(delay)
                         + " loss " + loss;
+            case Fault.Silence() -> "silence";
             case Fault.HealClients() -> "heal-clients";
             case Fault.AddKeyspace(var keyspace) -> "add-keyspace " + keyspace;
             case Fault.RemoveKeyspace(var keyspace) -> "remove-keyspace " + keyspace;
@@ -128,6 +129,7 @@ final class FaultText {
             case "suspended-clients" -> readBadClients(Fault.BadClients.Kind.SUSPENDED, words);
             case "greedy-clients" -> readBadClients(Fault.BadClients.Kind.GREEDY, words);
             case "client-links" -> readClientLinks(words);
+            case "silence" -> new Fault.Silence();
             case "heal-clients" -> new Fault.HealClients();
             case "add-keyspace" -> new Fault.AddKeyspace(words.next());
             case "remove-keyspace" -> new Fault.RemoveKeyspace(words.next());

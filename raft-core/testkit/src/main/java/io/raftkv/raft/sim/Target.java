@@ -2,6 +2,7 @@ package io.raftkv.raft.sim;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The servers that a fault affects, determined when the fault happens. */
 public sealed interface Target {
@@ -39,6 +40,38 @@ public sealed interface Target {
         }
     }
 
+    /**
+     * One server by its part in a sequence of faults. The tester remembers who had each role. Elsewhere, a former role is the
+     * present one.
+     */
+    enum Role implements Target {
+        /** The server that leads now. */
+        LEADER,
+
+        /** The server that {@link #LEADER} has meant last. */
+        FORMER_LEADER,
+
+        /** A server that does not lead now. */
+        FOLLOWER,
+
+        /** The server that {@link #FOLLOWER} has meant last. */
+        FORMER_FOLLOWER;
+
+        @Override
+        public List<Long> in(Cluster cluster) {
+            List<Long> leaders = cluster.leaders();
+            return cluster.ids().stream()
+                    .filter(id -> leaders.contains(id) == (this == LEADER || this == FORMER_LEADER))
+                    .limit(1)
+                    .toList();
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
     /** The prefix of a server's name, before its id. */
     String PREFIX = "S";
 
@@ -46,17 +79,15 @@ public sealed interface Target {
     List<Long> in(Cluster cluster);
 
     /**
-     * Parses the result of {@link Object#toString}: {@code S3}, {@code leaders} or {@code all}.
+     * Parses the result of {@link Object#toString}: {@code S3}, {@code leaders}, {@code all} or a role.
      *
      * @throws IllegalArgumentException if the text is something else
      */
     static Target parse(String text) {
-        for (Group group : Group.values()) {
-            if (group.toString().equals(text)) {
-                return group;
-            }
-        }
-        return new Server(parseServer(text));
+        return Stream.<Target>concat(Stream.of(Group.values()), Stream.of(Role.values()))
+                .filter(target -> target.toString().equals(text))
+                .findFirst()
+                .orElseGet(() -> new Server(parseServer(text)));
     }
 
     /**

@@ -71,6 +71,7 @@ class FaultScheduleTest {
             at(33, new Fault.ClientLinks(0, Way.ANSWERS, Duration.ZERO, 100)),
             at(34, new Fault.ClientLinks(2, Way.BOTH, Duration.ofMillis(1500), 5)),
             at(35, new Fault.HealClients()),
+            at(35, new Fault.Silence()),
             at(36, new Fault.NoSpace(true)),
             at(37, new Fault.NoSpace(false)),
             at(38, new Fault.AddKeyspace("events")),
@@ -120,6 +121,7 @@ class FaultScheduleTest {
             33ms client-links all answers delay 0ms loss 100
             34ms client-links C2 both delay 1500ms loss 5
             35ms heal-clients
+            35ms silence
             36ms no-space on
             37ms no-space off
             38ms add-keyspace events
