@@ -42,6 +42,11 @@ public abstract class RealProbe implements RecoveryProbe {
     }
 
     @Override
+    public final int crashes() {
+        return processes.crashes().size();
+    }
+
+    @Override
     public final void report(String progress) {
         run.progress().accept(progress);
     }

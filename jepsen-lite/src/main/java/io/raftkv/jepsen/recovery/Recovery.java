@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +48,9 @@ public final class Recovery {
     private static final int CONFIRMATIONS = 3;
 
     private static final int TRIES_PER_SERVER = 5;
+
+    /** A server that cannot start ends at each attempt. That is a violation already, so nothing depends on a longer wait. */
+    private static final int MAX_CRASHES = 5;
 
     /** Pauses between rounds of reads grow to this part of the time so far, which keeps the history short. */
     private static final int PAUSE_SHARE = 5;
@@ -103,9 +107,12 @@ public final class Recovery {
 
     private Optional<Verdict> settle() {
         long begun = probe.now();
-        String failure = await(probe::whyUnsettled);
+        int earlierCrashes = probe.crashes();
+        BooleanSupplier keepsCrashing = () -> probe.crashes() - earlierCrashes >= MAX_CRASHES;
+        String failure = await(probe::whyUnsettled, keepsCrashing);
         secondsToSettle = (probe.now() - begun) / 1e9;
-        return failed(failure, "no agreement", seconds(limits.limit()) + " after the last fault was healed, ");
+        String waited = keepsCrashing.getAsBoolean() ? MAX_CRASHES + " crashes" : seconds(limits.limit());
+        return failed(failure, "no agreement", waited + " after the last fault was healed, ");
     }
 
     private Optional<Verdict> readFinally() {
@@ -330,11 +337,15 @@ public final class Recovery {
 
     /** Repeats an attempt until it succeeds or the limit has passed, and returns its last result. */
     private String await(Supplier<String> attempt) {
+        return await(attempt, () -> false);
+    }
+
+    private String await(Supplier<String> attempt, BooleanSupplier isHopeless) {
         var deadline = new ProgressDeadline(limits.limit(), probe::isBusy, probe::now);
         Duration nextReport = BETWEEN_REPORTS;
         while (true) {
             String failure = attempt.get();
-            if (failure.isEmpty() || deadline.hasPassed()) {
+            if (failure.isEmpty() || deadline.hasPassed() || isHopeless.getAsBoolean()) {
                 return failure;
             }
             if (deadline.waited().compareTo(nextReport) > 0) {

@@ -89,6 +89,11 @@ public interface RecoveryProbe {
     /** The names of the servers that should serve. One whose damage excuses it is not among them. */
     List<String> servers();
 
+    /** How often servers have ended by themselves so far, where no fault allowed it. */
+    default int crashes() {
+        return 0;
+    }
+
     /** Takes one server out of service; empty if the others could not serve without it, or the probe cannot tell. */
     default Optional<Outage> beginOutage() {
         return Optional.empty();

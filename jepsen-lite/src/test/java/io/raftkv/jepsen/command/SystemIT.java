@@ -398,7 +398,8 @@ class SystemIT {
 
         Printed printed = run(system(CLIENT, ""), "500ms crash-points start at S1\n", "--runs", "5");
 
-        assertThat(printed.text()).contains("violation: processes: n1 ended by itself");
+        assertThat(printed.text())
+                .contains("violation: processes: n1 ended by itself", "5 crashes after the last fault");
         assertThat(report("history.jsonl")).contains("n1 at fsync number");
     }
 
