@@ -59,9 +59,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>21</maven.compiler.release>
-    <!-- The JDK that compiles and tests; Maven itself may run on Java 17. -->
-    <raftkv.jdk>[21,)</raftkv.jdk>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code refuses an older protobuf than its generator, and the BOMs of frameworks pin older ones. -->
@@ -93,7 +91,7 @@
     <jetcd.version>0.8.7</jetcd.version>
 
     <gson.version>2.15.0</gson.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
     <!-- A module's tests belong to one stage of .ci/run, which skips those of the others. -->
@@ -105,10 +103,7 @@
     <!-- -DskipTests skips the integration tests too, which failsafe by itself knows only as -DskipITs. -->
     <skipTests>${raftkv.skip.product}</skipTests>
 
-    <!--
-      JDK 24 and later warn when Netty, protobuf or RocksDB use native code and sun.misc.Unsafe. The second flag is
-      unknown to JDK 21 and 22, which ignore it because of the last one.
-    -->
+    <!-- Against warnings about the native code and sun.misc.Unsafe in Netty, protobuf and RocksDB. Later JDKs may lack the second flag. -->
     <raftkv.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions</raftkv.jvm.flags>
 
     <!--
@@ -139,8 +134,6 @@
     <raftkv.is-automatic-module>true</raftkv.is-automatic-module>
     <!-- A module's packages that are marked @Internal without having that name, to be left out of its Javadoc. -->
     <raftkv.internal-packages>none</raftkv.internal-packages>
-    <!-- Runs programs during the build. -->
-    <raftkv.java>${java.home}/bin/java</raftkv.java>
   </properties>
 
   <dependencyManagement>
@@ -433,12 +426,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
+          <version>3.8.0</version>
         </plugin>
 
         <plugin>
@@ -468,24 +456,24 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
 
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protoc.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${protoc-gen-grpc-java.version}</version>
                 <!-- Without javax.annotation.Generated, which is not part of the JDK. -->
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
             <!-- The .proto files travel in the jar, so that other modules can import them. -->
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
           </configuration>
@@ -503,7 +491,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!--
               One JVM per processor, each of which takes the next class when it has finished one. jqwik tries the last
@@ -525,7 +513,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <goals>
@@ -543,6 +531,8 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
+            <!-- Each Javadoc would bring 4 MB of them. -->
+            <additionalOptions>--no-fonts</additionalOptions>
             <excludePackageNames>*.internal:*.internal.*:*.proto:*.proto.*:${raftkv.internal-packages}</excludePackageNames>
             <legacyMode>${raftkv.is-automatic-module}</legacyMode>
             <!-- With it, Javadoc would show every exported package, also the internal ones. -->
@@ -558,7 +548,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- More JVMs than processors, because these tests mostly wait for servers. -->
             <forkCount>${raftkv.it.jvms}</forkCount>
@@ -635,8 +625,6 @@
             </java>
             <upToDateChecking>
               <enabled>true</enabled>
-              <!-- What the formatter can parse depends on the Java that runs Maven, so does what it has checked. -->
-              <indexFile>${project.build.directory}/spotless-index-${java.specification.version}</indexFile>
             </upToDateChecking>
           </configuration>
           <executions>
@@ -669,12 +657,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>raft-kv builds with Maven 3.8 or later; this is Maven ${maven.version}.</message>
+                  <version>[3.10,)</version>
+                  <message>raft-kv builds with Maven 3.10 or later; this is Maven ${maven.version}.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Maven must run on Java 17 or later to build raft-kv; this is Java ${java.version}: set JAVA_HOME.</message>
+                  <version>[25,)</version>
+                  <message>raft-kv builds with JDK 25 or later; Maven runs on Java ${java.version}: install one, and set JAVA_HOME to it.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -798,54 +786,6 @@
       </build>
     </profile>
     <profile>
-      <!-- The build needs a later JDK than the one that runs Maven, and so a compiler in a process of its own. -->
-      <id>older-java</id>
-      <activation>
-        <jdk>(,21)</jdk>
-      </activation>
-      <properties>
-        <!-- The toolchain's. -->
-        <raftkv.java>java</raftkv.java>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <fork>true</fork>
-                <!-- As for Maven itself: no compilation is long enough for the optimizing compiler to pay off. -->
-                <compilerArgs combine.children="append">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Maven prints the id when the goal fails, and the goal's own message does not say what to install. -->
-                <id>raft-kv needs a JDK 21 or later: install one, such as Debian's openjdk-21-jdk or temurin-21-jdk</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>select-jdk-toolchain</goal>
-                </goals>
-                <configuration>
-                  <version>${raftkv.jdk}</version>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- Checks the format, and finds mistakes that the compiler does not see. Takes four times as long as compiling. -->
       <id>lint</id>
       <build>
@@ -931,99 +871,6 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- From JDK 23 on, each Javadoc would bring 4 MB of fonts. -->
-      <id>javadoc-without-fonts</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-javadoc-plugin</artifactId>
-              <configuration>
-                <additionalOptions>--no-fonts</additionalOptions>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!--
-        The formatter parses with the Java that runs Maven, and Java 17 does not know record patterns and guards in
-        switch: there it passes over the files that use them, instead of failing. With Maven on 21 or later every file
-        is checked.
-      -->
-      <id>formatter-on-old-java</id>
-      <activation>
-        <jdk>[17,21)</jdk>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>com.diffplug.spotless</groupId>
-              <artifactId>spotless-maven-plugin</artifactId>
-              <configuration>
-                <lintSuppressions>
-                  <lintSuppression>
-                    <step>palantir-java-format</step>
-                  </lintSuppression>
-                </lintSuppressions>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!--
-        The plugin for jars passes a module-info to the jar tool of the Java that runs Maven, and that of Java 17 cannot read it. So
-        there the file is added afterwards.
-      -->
-      <id>module-info-on-older-java</id>
-      <activation>
-        <jdk>[17,21)</jdk>
-        <file>
-          <exists>${basedir}/src/main/java/module-info.java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <excludes>
-                <exclude>module-info.class</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>add-module-info</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <zip destfile="${project.build.directory}/${project.build.finalName}.jar" update="true"
-                         basedir="${project.build.outputDirectory}" includes="module-info.class"/>
-                  </target>
-                </configuration>
               </execution>
             </executions>
           </plugin>

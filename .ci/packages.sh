@@ -55,7 +55,7 @@ need_test_programs() {
         etcdctl:etcd-client etcd:etcd-server
         npm:nodejs npm:npm                            # etcd's client for Node; Debian's npm conflicts with Node from elsewhere
         faketime:faketime ip:iproute2 nft:nftables    # clocks and links
-        mkfs.ext4:e2fsprogs perl:perl-base            # disks that lose power; Perl makes the system calls that Java 21 cannot
+        mkfs.ext4:e2fsprogs perl:perl-base            # disks that lose power; Perl makes their system calls as root
         busybox:busybox                               # the launchers run under it, too
         strace:strace                                 # crashes at an fsync
         gcc:gcc gcc:libc6-dev                         # virtual time for real servers

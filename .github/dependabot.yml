@@ -11,19 +11,6 @@ updates:
         exclude-patterns: ["org.rocksdb:*"]
         update-types: [minor, patch]
     ignore:
-      # Later versions of these plugins need Maven 3.9.
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-        update-types: ["version-update:semver-major"]
-      - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
-        versions: [">= 3.8"]
-      - dependency-name: org.apache.maven.plugins:maven-source-plugin
-        versions: [">= 3.5"]
-      - dependency-name: org.apache.maven.plugins:maven-surefire-plugin
-        versions: [">= 3.7"]
-      - dependency-name: org.apache.maven.plugins:maven-failsafe-plugin
-        versions: [">= 3.7"]
-      - dependency-name: org.codehaus.mojo:*
-        update-types: ["version-update:semver-minor", "version-update:semver-major"]
       # Later versions have a clause that restricts their use.
       - dependency-name: net.jqwik:*
         versions: [">= 1.10"]

@@ -238,12 +238,12 @@
         <configuration>
           <!-- Their directory would count as a package of the module, and kv-client has one of the same name. -->
           <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <!-- Stubs without descriptors, which would need grpc-protobuf and with it 3 MB of Google's APIs. -->
               <options>lite,@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
       </plugin>
       <plugin>

@@ -3,8 +3,6 @@
 Exits with 1 if a package has less than half, unless the table in jepsen-lite/docs/coverage.md exempts it.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 import sys

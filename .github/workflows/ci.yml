@@ -15,19 +15,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [quick skipped, product]
-        java: [21, 25]
-        include:
-          - { stages: lint, java: 25 }
-          - { stages: tester, java: 25 }
-          - { stages: course, java: 25 }
-          - { stages: release manual, java: 25 }
+        stages: [lint, quick skipped, product, tester, course, release manual]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - uses: ./.github/actions/tools
       - run: .ci/run ${{ matrix.stages }}
@@ -66,7 +60,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
           cache: maven
       - run: raft-core/bin/scenario first-election
       - run: raft-core/bin/exercise start elections
@@ -90,7 +84,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
           cache: maven
       - run: raft-core\bin\scenario first-election
       - run: raft-core\bin\exercise start elections

@@ -32,7 +32,7 @@ spec:
       description: The name of the job.
       default: jepsen-lite
     image:
-      description: It needs curl, and either apt-get or Java 21.
+      description: It needs curl, and either apt-get or Java 25.
       default: python:3-trixie
 ---
 "$[[ inputs.job ]]":

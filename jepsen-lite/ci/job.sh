@@ -68,7 +68,7 @@ missing() (
 )
 
 missing_packages() {
-  has_java || echo openjdk-21-jre-headless
+  has_java || echo openjdk-25-jre-headless
   job_wanted="${JEPSEN_NEMESIS:-} ${JEPSEN_ARGUMENTS:-}"
   if [ -n "${JEPSEN_SYSTEM:-}" ]; then
     missing ip:iproute2 nft:nftables
@@ -87,7 +87,7 @@ install_packages() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" ||
       echo "jepsen-lite: cannot install $*; do that in an earlier step" >&2
   fi
-  has_java || fail "there is no Java 21 or later, and apt-get could not install it; install it in an earlier step"
+  has_java || fail "there is no Java 25 or later, and apt-get could not install it; install it in an earlier step"
 }
 
 run_test() {

@@ -32,8 +32,7 @@ fi
 #   GCTimeRatio            keeps G1 from enlarging the heap because it collects often, which cannot help a fixed young generation
 #   G1UseAdaptiveIHOP      would let old garbage nearly fill the heap before G1 looks for it. G1 then enlarges the heap for being so
 #                          full, again and again up to its limit
-#   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system; experimental in early
-#                          updates of JDK 21
+#   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system
 #   ExplicitGCInvokesConcurrent
 #                          lets a server that has become idle shrink its heap without a long pause (HeapReturn)
 #   Xss                    allows each thread to parse the most deeply nested transaction, which needs a quarter of this
@@ -65,10 +64,7 @@ raftkv_exec_with_flags() {
   if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
     set -- -XX:+UseTransparentHugePages "$@"
   fi
-  if [ "$java_version" -ge 25 ]; then
-    set -- -XX:-AOTAdapterCaching -XX:-AOTStubCaching '-Xlog:aot*=off:stderr' "$@"
-  fi
-  raftkv_exec -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
+  raftkv_exec -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
     -XX:+UseG1GC -XX:GCTimeRatio=3 -XX:-G1UseAdaptiveIHOP -Xms64m -Xmn32m -Xmx512m -Xss1m \
     -XX:ReservedCodeCacheSize=64m -XX:+ExplicitGCInvokesConcurrent \
     -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
@@ -76,24 +72,20 @@ raftkv_exec_with_flags() {
     -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
     -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18 -XX:TrimNativeHeapInterval=10000 \
     -XX:AsyncDeflationInterval=10000 \
-    -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr' "$@"
+    -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr' '-Xlog:aot*=off:stderr' "$@"
 }
 
-# Archives loaded classes for the next start, which saves half of the processor time and 25 MiB. JDK 25 and later also
-# archive linked classes, and how methods are used under load. The JVM can then optimize a method without profiling it again,
-# which gives a new cluster 1.5 times as many first puts.
-if [ "$java_version" -ge 25 ]; then
-  archive=kv-server.aot make_flag=-XX:AOTCacheOutput use_flag=-XX:AOTCache load_seconds=6
-else
-  archive=kv-server.jsa make_flag=-XX:ArchiveClassesAtExit use_flag=-XX:SharedArchiveFile load_seconds=0
-fi
+# The archive has the loaded and linked classes for the next start, which saves half of the processor time and 25 MiB. It also
+# records how methods are used under load. The JVM can then optimize a method without profiling it again, which gives a new
+# cluster 1.5 times as many first puts.
+archive=kv-server.aot load_seconds=6
 
 train() (
   raftkv_say "preparing for the first start, which takes about $((2 * load_seconds + 9)) s" 2>&3
   scratch=$(mktemp -d || mktemp -d "$cache/training.XXXXXX") || exit
   trap 'rm -rf "$scratch"' EXIT
   java_options='' raftkv_print_arguments=''
-  (raftkv_exec_with_flags "$make_flag=$1" -- io.raftkv.server.training.TrainingRun "$scratch" "${load_seconds}000")
+  (raftkv_exec_with_flags "-XX:AOTCacheOutput=$1" -- io.raftkv.server.training.TrainingRun "$scratch" "${load_seconds}000")
 )
 raftkv_provide_archive "$archive" train
 
@@ -101,7 +93,7 @@ raftkv_exec_server() { # FLAG... -- CLASS ARGUMENT...
   class_path=$class_path$further_jars # the archive allows further jars only at the end
   # The archive has the project's core.
   if ! raftkv_use_other_core && [ -n "$cache" ] && [ -e "$cache/$archive" ]; then
-    set -- "$use_flag=$cache/$archive" "$@"
+    set -- "-XX:AOTCache=$cache/$archive" "$@"
   fi
   raftkv_exec_with_flags "$@"
 }

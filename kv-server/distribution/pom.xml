@@ -90,7 +90,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>explorer</id>
@@ -99,7 +99,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${raftkv.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <workingDirectory>${root}/raft-core/explorer</workingDirectory>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
@@ -119,7 +119,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${raftkv.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
@@ -187,7 +187,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.1</version>
+        <version>2.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>

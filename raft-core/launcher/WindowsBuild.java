@@ -16,8 +16,8 @@ import java.util.List;
 final class WindowsBuild {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        if (Runtime.version().feature() < 21) {
-            fail("this is Java " + Runtime.version().feature() + "; install a JDK 21 or later, and set JAVA_HOME to it");
+        if (Runtime.version().feature() < 25) {
+            fail("this is Java " + Runtime.version().feature() + "; install a JDK 25 or later, and set JAVA_HOME to it");
         }
         Path root = Path.of(arguments[0]).normalize();
         if (root.toString().contains(File.pathSeparator)) {
@@ -38,7 +38,7 @@ final class WindowsBuild {
         Process process = maven.directory(root.toFile()).redirectErrorStream(true).start();
         process.getInputStream().transferTo(System.err);
         if (process.waitFor() != 0) {
-            fail("the build failed, see above; if mvn was not found, install Maven 3.8 or later");
+            fail("the build failed, see above; if mvn was not found, install Maven 3.10 or later");
         }
         Files.setLastModifiedTime(Files.write(stamp, new byte[0]), start);
     }

@@ -50,7 +50,7 @@ raftkv_find_or_make_build() {
     obstacle='running processes use an older build of the modules that it needs; stop them first'
   fi
   if ! command -v mvn >/dev/null; then
-    obstacle='mvn is not on the PATH; install Maven 3.8 or later'
+    obstacle='mvn is not on the PATH; install Maven 3.10 or later'
   elif { [ -d "$target" ] && [ ! -w "$target" ]; } || ! mkdir -p "$raftkv_root/target" 2>/dev/null; then
     obstacle="this user cannot write to $target"
   fi

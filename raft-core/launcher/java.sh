@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034
-# To be sourced. Sets `java` to the executable of Java 21 or later and `java_version` to its major version, or exits with a message
+# To be sourced. Sets `java` to the executable of Java 25 or later and `java_version` to its major version, or exits with a message
 # that says what to install. A JRE is enough where nothing is built from sources.
 
 # Prints the file to which a chain of symbolic links leads.
@@ -22,7 +22,7 @@ raftkv_java_version() (
 )
 
 raftkv_try_java() {
-  [ -x "$1" ] && java_version=$(raftkv_java_version "$1") && [ "${java_version:-0}" -ge 21 ] && java=$1
+  [ -x "$1" ] && java_version=$(raftkv_java_version "$1") && [ "${java_version:-0}" -ge 25 ] && java=$1
 }
 
 raftkv_find_java() {
@@ -31,13 +31,13 @@ raftkv_find_java() {
   if [ ! -x /usr/libexec/java_home ] || [ "$(command -v java)" != /usr/bin/java ]; then
     raftkv_try_java "$(command -v java)" && return
   fi
-  [ -x /usr/libexec/java_home ] && raftkv_try_java "$(/usr/libexec/java_home -v 21+ 2>/dev/null)/bin/java" && return
+  [ -x /usr/libexec/java_home ] && raftkv_try_java "$(/usr/libexec/java_home -v 25+ 2>/dev/null)/bin/java" && return
   for home in /usr/lib/jvm/* /usr/java/* /opt/*jdk* /opt/*java* /opt/homebrew/opt/openjdk* /usr/local/opt/openjdk* \
     "${HOME:-/nonexistent}"/.sdkman/candidates/java/* "${HOME:-/nonexistent}"/.jdks/*; do
     raftkv_try_java "$home/bin/java" && return
   done
-  printf '%s\n' "${0##*/}: no Java 21 or later found in JAVA_HOME, on the PATH, or in the usual directories." \
-    "${0##*/}: install a JDK, such as Debian's openjdk-21-jdk, or Temurin from https://adoptium.net, or set JAVA_HOME." >&2
+  printf '%s\n' "${0##*/}: no Java 25 or later found in JAVA_HOME, on the PATH, or in the usual directories." \
+    "${0##*/}: install a JDK, such as Debian's openjdk-25-jdk, or Temurin from https://adoptium.net, or set JAVA_HOME." >&2
   exit 2
 }
 

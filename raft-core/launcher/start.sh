@@ -111,7 +111,7 @@ raftkv_exec() {
       set -- "$@" "$argument"
     fi
   done
-  # JDK 24 and later warn when Netty, protobuf or RocksDB use native code and sun.misc.Unsafe.
+  # Without these, the JVM warns when Netty, protobuf or RocksDB use native code and sun.misc.Unsafe.
   set -- --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow "$@"
   # The image has no shell, and keeps these arguments in a file.
   if [ -n "${raftkv_print_arguments:-}" ]; then

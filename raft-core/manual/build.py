@@ -117,7 +117,7 @@ def is_internal(source: Path) -> bool:
     return source.name == "module-info.java" or (package.exists() and "\n@Internal\n" in package.read_text())
 
 
-def build_javadoc(javadoc: str, java_version: int) -> Path:
+def build_javadoc(javadoc: str) -> Path:
     """One Javadoc for all libraries."""
     api = TOOLS / "api"
     roots = [Path(library, root, "src/main/java") for library in LIBRARIES for root in SOURCE_ROOTS]
@@ -130,10 +130,9 @@ def build_javadoc(javadoc: str, java_version: int) -> Path:
     overview = "".join(f"<h2>{part[1]}</h2>{part[3].replace('h1>', 'h3>')}" for part in parts)
     (WORK / "overview.html").write_text(f"<body>{overview}</body>")
     jars = [*Path("jepsen-lite/selftest/target/lib").glob("*.jar"), "raft-core/course/target/classes", *TOOLS.glob("junit/*.jar")]
-    command = [javadoc, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-quiet", "-Xdoclint:none", "-notimestamp"]
+    command = [javadoc, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-quiet", "-Xdoclint:none", "-notimestamp", "--no-fonts"]
     command += ["-d", WORK / "api", "-cp", ":".join(map(str, jars)), "-overview", WORK / "overview.html"]
     command += ["-windowtitle", "raft-kv", "-header", '<a style="color: white" href="{@docRoot}/../index.html">Manual</a>']
-    command += ["--no-fonts"] if java_version >= 23 else []
     run(*command, *(file for file in files if file.suffix == ".java" and not is_internal(file)))
     for page in (WORK / "api").rglob("*.html"):
         # These anchors are at the top of the page, and javadoc omits them for some records.
@@ -149,7 +148,7 @@ def run(*command: Path | str) -> None:
         sys.exit("manual: the build failed, see above")
 
 
-def main(javadoc: str, java_version: str) -> None:
+def main(javadoc: str) -> None:
     pages = find_pages()
     listed = set(map(Path, re.findall(r"\S+\.md\b", (HERE / "mkdocs.yml").read_text())))
     for page in sorted(pages ^ listed):
@@ -161,7 +160,7 @@ def main(javadoc: str, java_version: str) -> None:
     stage_scripts()
     shutil.copy("raft-core/explorer/target/page/explorer.html", staged("explorer.html"))
     shutil.copy("jepsen-lite/target/lessons.html", staged("lessons.html"))
-    shutil.copytree(build_javadoc(javadoc, int(java_version)), staged("api"), ignore=shutil.ignore_patterns("legal"))
+    shutil.copytree(build_javadoc(javadoc), staged("api"), ignore=shutil.ignore_patterns("legal"))
     print("manual: generating the pages", file=sys.stderr)
     run(sys.executable, "-m", "zensical", "build", "--strict", "--config-file", WORK / "mkdocs.yml")
     shutil.copytree(TOOLS / "api/legal", WORK / "site/api/legal")  # only now, or its Markdown files would become pages

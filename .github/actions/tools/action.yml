@@ -6,11 +6,11 @@ runs:
   steps:
     - uses: actions/setup-go@v7
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false
     - uses: actions/setup-node@v7
       with:
-        node-version: 24
+        node-version: 26
     - uses: azure/setup-helm@v5
       with:
         version: v3.19.0

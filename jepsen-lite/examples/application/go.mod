@@ -1,5 +1,5 @@
 module example/worker
 
-go 1.26
+go 1.27
 
-require go.etcd.io/etcd/client/v3 v3.7.3
+require go.etcd.io/etcd/client/v3 v3.7.5

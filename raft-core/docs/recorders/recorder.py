@@ -1,7 +1,5 @@
 """Records the steps of your own Raft, in the format of raft-core/docs/recordings.md."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterable

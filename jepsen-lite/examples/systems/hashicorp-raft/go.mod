@@ -1,9 +1,9 @@
 module registers
 
-go 1.21
+go 1.27
 
 require (
-	github.com/hashicorp/raft v1.7.2
+	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 )
 

@@ -65,7 +65,7 @@ locals {
 
   user_data = { for name, files in local.files : name => "#cloud-config\n${yamlencode({
     package_update = true
-    packages       = ["openjdk-21-jre-headless", "curl"]
+    packages       = ["openjdk-25-jre-headless", "curl"]
     write_files = concat(
       [for file, content in files : { path = "/etc/raft-kv/${file}", permissions = "0600", content = content }],
       [

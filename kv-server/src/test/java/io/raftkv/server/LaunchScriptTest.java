@@ -33,7 +33,7 @@ class LaunchScriptTest {
     private static final String JAVA = """
             #!/bin/sh
             if [ "$1" = -version ]; then
-              echo "openjdk version \\"${VERSION:-25.0.1}\\"" >&2
+              echo "openjdk version \\"25.0.1\\"" >&2
               exit
             fi
             printf '%s\\n' "$(locale charmap) $*" >>"$CALLS"
@@ -299,21 +299,12 @@ class LaunchScriptTest {
                 .contains(" -Xmx2g * -cp ");
     }
 
-    /** JDK 21.0.2 refuses it otherwise. */
     @Test
     void collectorFromTheEnvironmentReplacesOurs() throws Exception {
         assertThat(run(List.of(), "kv-client/bin/kvctl").getLast()).contains("-XX:+UseSerialGC");
         assertThat(run(List.of(), "kv-client/bin/kvctl", "JAVA_TOOL_OPTIONS=-XX:+UseG1GC")
                         .getLast())
                 .doesNotContain("-XX:+UseSerialGC");
-    }
-
-    @Test
-    void flagThatWasExperimentalIsUnlockedFirst() throws Exception {
-        assertThat(run(List.of(), "kv-server/bin/kv-server", "VERSION=21.0.2"))
-                .isNotEmpty()
-                .allSatisfy(call ->
-                        assertThat(call).containsSubsequence("+UnlockExperimentalVMOptions", "TrimNativeHeapInterval"));
     }
 
     @Test

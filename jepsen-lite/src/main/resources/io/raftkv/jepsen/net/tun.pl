@@ -1,5 +1,5 @@
 # Copies IPv4 packets between the TUN device that the argument names and standard input and output, for PacketRelay.
-# Each packet follows its length in two bytes. An empty packet says that the device is open. Java 21 cannot call ioctl.
+# Each packet follows its length in two bytes. An empty packet says that the device is open. Only this script runs as root.
 use strict;
 
 my ($TUNSETIFF, $IFF_TUN, $IFF_NO_PI) = (0x400454ca, 0x0001, 0x1000);

@@ -69,10 +69,7 @@ record ServerBuild(String classPath, List<String> jvmFlags, List<String> wrapper
             run(Path.of("bin"), List.of("./kv-server", "--version"));
             onlyOneMakesIt.release();
         }
-        if (Files.exists(TARGET.resolve("kv-server.aot"))) {
-            return "-XX:AOTCache=" + TARGET.resolve("kv-server.aot");
-        }
-        return "-XX:SharedArchiveFile=" + TARGET.resolve("kv-server.jsa");
+        return "-XX:AOTCache=" + TARGET.resolve("kv-server.aot");
     }
 
     /**

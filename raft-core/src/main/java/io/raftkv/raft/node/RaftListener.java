@@ -6,7 +6,7 @@ import io.raftkv.raft.internal.node.status.LeaderJob;
  * Receives the events of a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
  * called one at a time and in the order of the events. They may block and may close the node, which delays only this
  * listener. With {@link SystemEnvironment#withSharedThreads}, they are called on virtual threads. Then a listener can
- * delay others if it computes for long, or, before JDK 24, blocks inside {@code synchronized}.
+ * delay others if it computes for long.
  * An exception is logged, and later events are still delivered.
  */
 public interface RaftListener {

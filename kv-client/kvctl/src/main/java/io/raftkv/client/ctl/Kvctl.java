@@ -81,8 +81,6 @@ public final class Kvctl {
         // By default Java caches an unknown name for 10 s, longer than a command waits for its server.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        // Otherwise JDK 22 to 24 have a console even if the input is a file.
-        System.setProperty("jdk.console", "java.base");
         // TLS keeps keys in key stores in memory. The default type would encrypt them there, which takes long.
         Security.setProperty("keystore.type", "jks");
         // gRPC and Netty log errors of broken connections; the exception reports the same in one line.

@@ -196,7 +196,7 @@ public record PemFile(String setting, Path path) {
             } catch (InvalidKeySpecException e) {
                 // The key has another type.
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every Java 21 knows " + kind, e);
+                throw new IllegalStateException("every Java 25 knows " + kind, e);
             }
         }
         throw new IllegalArgumentException("none of " + Arrays.toString(KeyKind.values()));

@@ -64,7 +64,7 @@ public final class SelfSigned {
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
             return new Identity(List.of(certificate), keys.getPrivate());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java 21 knows ECDSA and X.509", e);
+            throw new IllegalStateException("every Java 25 knows ECDSA and X.509", e);
         }
     }
 

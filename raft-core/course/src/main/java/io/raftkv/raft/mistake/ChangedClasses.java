@@ -52,7 +52,7 @@ public final class ChangedClasses {
 
     private static Map<String, byte[]> compile(Map<String, String> sources) throws IOException {
         var errors = new DiagnosticCollector<JavaFileObject>();
-        var options = List.of("--release", "21", "-proc:none", "-nowarn", "-Xlint:none");
+        var options = List.of("--release", "25", "-proc:none", "-nowarn", "-Xlint:none");
         var classes = compile(ToolProvider.getSystemJavaCompiler(), sources, options, errors);
         if (classes.isEmpty()) {
             throw new IllegalStateException("the injected bug does not compile: " + errors.getDiagnostics());

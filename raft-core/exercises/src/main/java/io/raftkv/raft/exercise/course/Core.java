@@ -91,7 +91,7 @@ public final class Core {
     public static JavaCompiler compiler() {
         return Optional.ofNullable(ToolProvider.getSystemJavaCompiler())
                 .orElseThrow(() -> new Unusable("the Java in " + System.getProperty("java.home")
-                        + " has no compiler; install a JDK 21 or later, and set JAVA_HOME"));
+                        + " has no compiler; install a JDK 25 or later, and set JAVA_HOME"));
     }
 
     /** The sources by the simple names of their classes. */

@@ -31,7 +31,7 @@ public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
     /** The compiler's options. */
     static List<String> options(String classPath) {
         return List.of(
-                "-source", "21", "-target", "21", "-g", "-proc:none", "-nowarn", "-Xlint:none", "-cp", classPath);
+                "-source", "25", "-target", "25", "-g", "-proc:none", "-nowarn", "-Xlint:none", "-cp", classPath);
     }
 
     /** Compiles a core. */

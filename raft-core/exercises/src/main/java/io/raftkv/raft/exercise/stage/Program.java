@@ -114,7 +114,7 @@ public final class Program implements AutoCloseable {
     private String compileJava(Set<String> files) throws IOException {
         var compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new Unusable("this Java has no compiler; install a JDK 21 or later");
+            throw new Unusable("this Java has no compiler; install a JDK 25 or later");
         }
         String classes = Files.createDirectory(directory.resolve("classes")).toString();
         var output = new StringWriter();

@@ -1,7 +1,5 @@
 """The node library: messages, timers and durable state for one Raft server. Everything runs on one thread."""
 
-from __future__ import annotations
-
 import faulthandler
 import json
 import os
