@@ -23,7 +23,7 @@ final class Cancellation {
 
     /** Returns {@code result}, whose end now cancels the call. */
     private static <T> CompletableFuture<T> cancelling(CompletableFuture<?> call, CompletableFuture<T> result) {
-        var unused = result.whenComplete((value, failure) -> call.cancel(false));
+        var _ = result.whenComplete((value, failure) -> call.cancel(false));
         return result;
     }
 
@@ -31,20 +31,20 @@ final class Cancellation {
     static <T> CompletableFuture<T> ofSteps(Function<CompletableFuture<?>, CompletableFuture<T>> steps) {
         var ended = new CompletableFuture<Boolean>();
         CompletableFuture<T> result = steps.apply(ended);
-        var unused = result.whenComplete((value, failure) -> ended.complete(true));
+        var _ = result.whenComplete((value, failure) -> ended.complete(true));
         return result;
     }
 
     /** Returns the call, and cancels it when {@code ended} completes. */
     static <A> CompletableFuture<A> until(CompletableFuture<?> ended, CompletableFuture<A> call) {
-        var unused = cancelling(call, ended);
+        var _ = cancelling(call, ended);
         return call;
     }
 
     /** For a call that acquires something. It is not cancelled, because only its result says what to release if nobody takes it. */
     static <T> CompletableFuture<T> releasing(CompletableFuture<T> call, Consumer<T> release) {
         var result = new CompletableFuture<T>();
-        var unused = call.whenComplete((value, failure) -> {
+        var _ = call.whenComplete((value, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (!result.complete(value)) {

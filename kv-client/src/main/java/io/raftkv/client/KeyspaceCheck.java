@@ -80,7 +80,7 @@ final class KeyspaceCheck implements ClientInterceptor {
 
         @Override
         public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
-            var unused = verdictOn(call.getTransportAttrs(), channel, executor).thenAccept(verdict -> {
+            var _ = verdictOn(call.getTransportAttrs(), channel, executor).thenAccept(verdict -> {
                 if (verdict.isOk()) {
                     applier.apply(header());
                 } else { // gRPC would replace some codes, so Echo unwraps the verdict

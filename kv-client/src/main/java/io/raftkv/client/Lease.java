@@ -139,7 +139,7 @@ public final class Lease implements AutoCloseable {
             return;
         }
         long now = now();
-        var unused = leases.keepAliveWithin(id, remaining()).whenComplete((renewed, failure) -> {
+        var _ = leases.keepAliveWithin(id, remaining()).whenComplete((renewed, failure) -> {
             var refused = failure != null && Login.causeOf(failure) instanceof RequestRefusedException e ? e : null;
             refusal = refused == null ? null : refused.getMessage();
             if (failure == null) {

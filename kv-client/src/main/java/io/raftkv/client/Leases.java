@@ -53,7 +53,7 @@ public final class Leases {
 
     /** If it fails, the lease expires. */
     void revokeInBackground(long id) {
-        var unused = revoke(id, RequestKind.REPEATABLE_WRITE);
+        var _ = revoke(id, RequestKind.REPEATABLE_WRITE);
     }
 
     /**

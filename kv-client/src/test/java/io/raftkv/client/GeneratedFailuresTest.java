@@ -118,7 +118,7 @@ class GeneratedFailuresTest {
         var world = new World(1);
         try (var client = world.client(1, true)) {
             world.fates = () -> earlier;
-            var unused = Request.PUT.send.apply(client);
+            var _ = Request.PUT.send.apply(client);
             world.runFor(TIMEOUT.multipliedBy(3));
 
             // The login, the opening of the session, and the put.

@@ -196,7 +196,7 @@ public final class KvServer implements AutoCloseable {
     private static CompletionStage<Void> either(CompletionStage<Void> one, CompletionStage<Void> other) {
         var failure = new CompletableFuture<Void>();
         for (var stage : List.of(one, other)) {
-            var unused = stage.whenComplete((none, cause) -> failure.completeExceptionally(cause));
+            var _ = stage.whenComplete((none, cause) -> failure.completeExceptionally(cause));
         }
         return failure;
     }

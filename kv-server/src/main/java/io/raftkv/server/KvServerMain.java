@@ -77,7 +77,7 @@ public final class KvServerMain {
         var started = KvServer.start(config);
         server = started;
         systemd.serve(started::ping);
-        var unused = started.failure().exceptionally(failure -> {
+        var _ = started.failure().exceptionally(failure -> {
             // The cause may have been logged before the line that says that the server has started, or not at all.
             LOG.error(
                     "server stops because it has failed cause={}",

@@ -95,11 +95,11 @@ final class Systemd implements AutoCloseable {
         if (address == null) {
             return;
         }
-        var unused = request.get().whenComplete((answer, failure) -> {
+        var _ = request.get().whenComplete((answer, failure) -> {
             if (failure == null) {
                 ready(new LivenessCheck(request, System::nanoTime)::beats);
             } else {
-                var unusedRetry = scheduler.schedule(() -> serve(request), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = scheduler.schedule(() -> serve(request), RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
@@ -111,7 +111,7 @@ final class Systemd implements AutoCloseable {
         send("READY=1");
         if (watchdogMicros > 0) {
             long interval = Math.max(watchdogMicros / 2, 1);
-            var unused = scheduler.scheduleAtFixedRate(() -> feedWatchdog(works), 0, interval, TimeUnit.MICROSECONDS);
+            var _ = scheduler.scheduleAtFixedRate(() -> feedWatchdog(works), 0, interval, TimeUnit.MICROSECONDS);
         }
     }
 
@@ -141,7 +141,7 @@ final class Systemd implements AutoCloseable {
                 var buffer = ByteBuffer.allocateDirect(message.length).put(message);
                 if (socket.sendToDomainSocket(buffer, 0, message.length, address) == 0) {
                     // systemd has many unread messages.
-                    var unused = scheduler.schedule(() -> send(state), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = scheduler.schedule(() -> send(state), RETRY_MILLIS, TimeUnit.MILLISECONDS);
                 }
             } finally {
                 socket.close();

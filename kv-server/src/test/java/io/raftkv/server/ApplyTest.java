@@ -376,7 +376,7 @@ class ApplyTest {
                 .usePlaintext()
                 .build();
         try {
-            var unused = MaintenanceGrpc.newBlockingStub(channel)
+            var _ = MaintenanceGrpc.newBlockingStub(channel)
                     .alarm(AlarmRequest.newBuilder()
                             .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                             .setMemberID(member)

@@ -129,7 +129,7 @@ class AuthTest {
     private static void put(ManagedChannel channel, String token) {
         var headers = new Metadata();
         headers.put(TOKEN, token);
-        var unused = KVGrpc.newBlockingStub(channel)
+        var _ = KVGrpc.newBlockingStub(channel)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("ann/key"))

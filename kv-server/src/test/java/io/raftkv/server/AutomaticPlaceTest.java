@@ -63,7 +63,7 @@ class AutomaticPlaceTest {
         void stop() throws InterruptedException {
             thread.interrupt();
             thread.join();
-            var unused = result.thenAccept(KvServer::close);
+            var _ = result.thenAccept(KvServer::close);
         }
     }
 

@@ -78,7 +78,7 @@ class CorruptSurvivorIT {
         try {
             var maintenance = MaintenanceGrpc.newBlockingStub(channel);
             var status = maintenance.status(StatusRequest.getDefaultInstance());
-            var unused = maintenance.alarm(AlarmRequest.newBuilder()
+            var _ = maintenance.alarm(AlarmRequest.newBuilder()
                     .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                     .setMemberID(status.getHeader().getMemberId())
                     .setAlarm(AlarmType.CORRUPT)

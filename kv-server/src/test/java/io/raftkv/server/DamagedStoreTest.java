@@ -174,7 +174,7 @@ class DamagedStoreTest {
 
     private static void readUntilItFails(KvServer server, KvClient client) {
         await("the server's failure").until(() -> {
-            var unused = client.getAsync(ALL);
+            var _ = client.getAsync(ALL);
             return server.failure().toCompletableFuture().isCompletedExceptionally();
         });
     }

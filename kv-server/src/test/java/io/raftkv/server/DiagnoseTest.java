@@ -103,7 +103,7 @@ class DiagnoseTest {
                 leaked.add(new Socket(endpoint.host(), endpoint.port()));
             }
             try (var client = cluster.client(1, "default")) {
-                var unused = client.watch(Watch.of("leaked"));
+                var _ = client.watch(Watch.of("leaked"));
 
                 await().untilAsserted(() -> assertThat(
                                 cluster.kvctl(1, "diagnose --interval=1ms").text())

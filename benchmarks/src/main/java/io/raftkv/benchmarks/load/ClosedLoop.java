@@ -255,7 +255,7 @@ public final class ClosedLoop implements AutoCloseable {
             lastFailure = cause;
             run.errors.incrementAndGet();
             if (!afterError.isShutdown()) {
-                var unused = afterError.schedule(this::next, RETRY_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = afterError.schedule(this::next, RETRY_AFTER_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

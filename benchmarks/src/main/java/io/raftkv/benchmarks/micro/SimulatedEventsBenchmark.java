@@ -77,11 +77,9 @@ public class SimulatedEventsBenchmark extends Microbenchmark {
     }
 
     private static void propose(SimulatedCluster<Long> cluster, long server, Happened happened) {
-        var unused = cluster.node(server)
-                .propose(ByteBuffer.allocate(COMMAND_BYTES))
-                .thenRun(() -> {
-                    happened.commands++;
-                    propose(cluster, server, happened);
-                });
+        var _ = cluster.node(server).propose(ByteBuffer.allocate(COMMAND_BYTES)).thenRun(() -> {
+            happened.commands++;
+            propose(cluster, server, happened);
+        });
     }
 }

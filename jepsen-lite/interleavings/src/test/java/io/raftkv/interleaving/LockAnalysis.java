@@ -113,7 +113,7 @@ final class LockAnalysis {
         if (needLock.contains(field)) {
             report(field, "", method);
         }
-        var seen = operations.computeIfAbsent(field, unused -> new HashSet<>());
+        var seen = operations.computeIfAbsent(field, _ -> new HashSet<>());
         if (seen.add(operation) && seen.contains("get") && seen.contains("set")) {
             report(field, "(get+set)", method);
         }
@@ -153,7 +153,7 @@ final class LockAnalysis {
         String outer = SharedClasses.outerOf(field.owner());
         String name = (field.owner() + "." + field.name()).substring(outer.length() + 1);
         unguarded
-                .computeIfAbsent(outer, unused -> new TreeMap<>())
+                .computeIfAbsent(outer, _ -> new TreeMap<>())
                 .put(name + suffix, method.owner().replace('/', '.') + "." + method.name());
     }
 

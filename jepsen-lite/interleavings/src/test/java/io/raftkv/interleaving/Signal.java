@@ -45,6 +45,6 @@ public final class Signal {
     }
 
     private static Signal findAtomically(Thread thread) {
-        return OF_THREAD.computeIfAbsent(thread, unused -> new Signal());
+        return OF_THREAD.computeIfAbsent(thread, _ -> new Signal());
     }
 }

@@ -105,6 +105,6 @@ final class SwitchPoints implements ClassFileTransformer {
     /** Cached, because Lincheck asks at every call. */
     private static Predicate<String> cachedMatch(String pattern) {
         var known = new ConcurrentHashMap<String, Boolean>();
-        return name -> known.computeIfAbsent(name, unused -> name.matches(pattern));
+        return name -> known.computeIfAbsent(name, _ -> name.matches(pattern));
     }
 }

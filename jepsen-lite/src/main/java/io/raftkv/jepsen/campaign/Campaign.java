@@ -194,7 +194,7 @@ public final class Campaign {
             // On a thread of its own, because on a busy machine no run may end for minutes.
             try (var progress = Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("progress").daemon().factory())) {
-                var unused = progress.scheduleWithFixedDelay(this::printProgressIfDue, 0, 250, TimeUnit.MILLISECONDS);
+                var _ = progress.scheduleWithFixedDelay(this::printProgressIfDue, 0, 250, TimeUnit.MILLISECONDS);
                 SeedLoop.run(
                         options.firstSeed(),
                         threads,
@@ -219,7 +219,7 @@ public final class Campaign {
 
     private void runSeed(Worlds worlds, Plan plan) {
         if (realRuns != null) {
-            var unused = realRuns.runIfDue(); // a violation is already recorded
+            var _ = realRuns.runIfDue(); // a violation is already recorded
         }
         if (sequences != null && !isStopped()) {
             sequences.runIfDue();

@@ -62,7 +62,7 @@ final class SequenceTurns {
         due = turn < turnsWithoutPause ? now : now.plus(now.minus(begin));
         runner = null;
         if (hasEnded) {
-            var unused = Thread.interrupted(); // the interrupt of end() concerns only the sequence
+            var _ = Thread.interrupted(); // the interrupt of end() concerns only the sequence
         }
     }
 

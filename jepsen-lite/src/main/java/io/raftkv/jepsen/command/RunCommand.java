@@ -150,7 +150,7 @@ final class RunCommand extends Subcommand {
         if (world.equals(SIMULATION) && system == null && !processFlags.text().isEmpty()) {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
-        try (var unused = report == null ? null : reserve(report)) {
+        try (var _ = report == null ? null : reserve(report)) {
             warnOfEarlier(RunReport.SHRUNK, ", until a shrink replaces it");
             warnOfEarlier(RunReport.UNCONFIRMED, "; a search adds to it");
             warnOfEarlier(RunReport.VIOLATIONS, "; a search with --known adds to it");

@@ -58,7 +58,7 @@ final class ShrinkCommand extends Subcommand {
             return JepsenLite.exitCode(failed.conclusion());
         }
         Path directory = report == null ? file.resolveSibling("shrunk") : report;
-        try (var unused = reserve(directory)) {
+        try (var _ = reserve(directory)) {
             var shrinking = new ReplayShrinking(world, failed, SavedRuns::worldOf, within, err());
             out().println("replay: " + shrinking.write(shrink(shrinking, saved, failed), directory));
         }

@@ -381,7 +381,7 @@ public final class Replay<R> {
     private StateMachine<R> inUse(int count) {
         StateMachine<R> replica = after(count);
         if (count > 0) {
-            var unused = look(replica, count - 1, "");
+            var _ = look(replica, count - 1, "");
             replica.snapshot().close();
         }
         return replica;
@@ -394,7 +394,7 @@ public final class Replay<R> {
 
     private StateMachine<R> applyAll(StateMachine<R> replica, int from, int to) {
         for (int position = from; position < to; position++) {
-            var unused = apply(replica, position);
+            var _ = apply(replica, position);
         }
         return replica;
     }

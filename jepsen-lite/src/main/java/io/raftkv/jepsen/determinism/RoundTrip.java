@@ -52,7 +52,7 @@ final class RoundTrip {
         }
         try {
             byte[] initial = Saved.bytesOf(original);
-            var unused = applyAll.apply(replica);
+            var _ = applyAll.apply(replica);
             byte[] saved = Saved.bytesOf(original);
             var copy = (State<?>) Subject.stateOf(subject.fresh(1));
             var in = new ByteArrayInputStream(saved);

@@ -55,7 +55,7 @@ public record EtcdMembers(EtcdServers servers) {
     /** Lets each server load the code for a write and a read, which on a busy machine takes longer than a client waits. */
     void warmUp() {
         for (long id : servers.ids()) {
-            var unused = refusalOf(id);
+            var _ = refusalOf(id);
         }
     }
 

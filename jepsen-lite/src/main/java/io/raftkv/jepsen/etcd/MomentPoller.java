@@ -68,7 +68,7 @@ final class MomentPoller implements AutoCloseable {
 
     private void after(Duration time, Runnable what) {
         try {
-            var unused = executor.schedule(() -> runAndReportFailure(what), time.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = executor.schedule(() -> runAndReportFailure(what), time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             // All waiting has ended.
         }

@@ -202,7 +202,7 @@ final class ProcessServiceFaults {
         var store = KVGrpc.newFutureStub(crowdChannels.get(random.nextInt(crowdChannels.size())))
                 .withDeadlineAfter(SECONDS_TO_ANSWER, TimeUnit.SECONDS);
         for (int i = 0; i < requests; i++) {
-            var unused = random.nextInt(READS_PER_WRITE + 1) > 0
+            var _ = random.nextInt(READS_PER_WRITE + 1) > 0
                     ? store.range(anyRead(random))
                     : store.deleteRange(
                             DeleteRangeRequest.newBuilder().setKey(KEY).build());

@@ -176,7 +176,7 @@ final class StateComparison {
                 if (refused.getStatus().getCode() != Status.Code.OUT_OF_RANGE || !mayTryAgain()) {
                     throw refused;
                 }
-                var unused = position(id); // for the report, if the member never gets there
+                var _ = position(id); // for the report, if the member never gets there
             }
         }
     }

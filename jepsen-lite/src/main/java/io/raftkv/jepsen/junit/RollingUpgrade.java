@@ -81,7 +81,7 @@ final class RollingUpgrade {
         var members = cluster.ids().stream().map(id -> ask(cluster, id)).toList();
         VersionSwitch.next(members)
                 .ifPresent(entry -> cluster.leaders().forEach(leader -> {
-                    var unused = cluster.node(leader).propose(entry);
+                    var _ = cluster.node(leader).propose(entry);
                 }));
         run.after(BETWEEN_POLLS, () -> poll(run));
     }

@@ -85,7 +85,7 @@ final class SeedInvocation implements TestTemplateInvocationContext, ParameterRe
 
     private RunTrace runTrace(ReflectiveInvocationContext<Method> method, Variant variant) {
         return new RepeatedRun(trace -> {
-            var unused = again(method, variant, trace);
+            var _ = again(method, variant, trace);
         });
     }
 
@@ -97,7 +97,7 @@ final class SeedInvocation implements TestTemplateInvocationContext, ParameterRe
         Throwable thrown = null;
         try {
             other.doAsTheAnnotationSays();
-            var unused = ReflectionSupport.invokeMethod(
+            var _ = ReflectionSupport.invokeMethod(
                     method.getExecutable(), method.getTarget().orElse(null), arguments);
         } catch (TestAbortedException assumption) {
             other.release();

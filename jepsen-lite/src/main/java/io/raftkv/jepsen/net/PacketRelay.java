@@ -132,7 +132,7 @@ public final class PacketRelay {
                 .arrivals(time, packet.length, now)) {
             if (inFlight.size() < MAX_IN_FLIGHT) {
                 inFlight.add(new Packet(arrival, ByteBuffer.wrap(packet)));
-                var unused = timer.schedule(this::deliverNext, arrival - time, TimeUnit.NANOSECONDS);
+                var _ = timer.schedule(this::deliverNext, arrival - time, TimeUnit.NANOSECONDS);
             }
         }
     }

@@ -126,7 +126,7 @@ record NodeProbe(
 
     @Override
     public void retry(String kind, String server) {
-        var unused = succeeds(onSuccess -> clients.demonstrate(kind, node(server), recorder, onSuccess));
+        var _ = succeeds(onSuccess -> clients.demonstrate(kind, node(server), recorder, onSuccess));
     }
 
     @Override

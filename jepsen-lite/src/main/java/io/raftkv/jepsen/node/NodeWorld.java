@@ -90,7 +90,7 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
      */
     public NodeResult run(Plan plan, BooleanSupplier isSearchOver) {
         var run = new NodeRun(plan, programOf(plan.spec()), this, isSearchOver);
-        var unused = Runner.run(run); // the trace includes it
+        var _ = Runner.run(run); // the trace includes it
         return run.runTrace();
     }
 

@@ -17,7 +17,7 @@ record DiskStall(Duration length, CountDownLatch mustEnd, CompletableFuture<Void
         var mustEnd = new CountDownLatch(1);
         Runnable cycle = () -> {
             while (true) {
-                var unused = awaitUninterruptibly(mustEnd, length);
+                var _ = awaitUninterruptibly(mustEnd, length);
                 thaw.run();
                 if (awaitUninterruptibly(mustEnd, OPEN)) {
                     return;

@@ -37,7 +37,7 @@ public final class Watchdog {
     public synchronized void watch(TestedProcess process) {
         if (!process.isWrapped()) {
             watched.add(process);
-            var unused = process.process().onExit().thenRun(this::update); // its id may be given to another process
+            var _ = process.process().onExit().thenRun(this::update); // its id may be given to another process
             update();
         }
     }

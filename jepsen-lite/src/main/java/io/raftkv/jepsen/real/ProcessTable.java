@@ -56,7 +56,7 @@ public final class ProcessTable implements AutoCloseable {
     public synchronized void start(long id, Supplier<TestedProcess> launch) {
         if (!isClosed) {
             TestedProcess process = launch.get();
-            var unused = process.process().onExit().thenRun(() -> exitTimes.put(process, System.nanoTime()));
+            var _ = process.process().onExit().thenRun(() -> exitTimes.put(process, System.nanoTime()));
             running.computeIfAbsent(id, none -> new CopyOnWriteArrayList<>()).add(process);
         }
     }

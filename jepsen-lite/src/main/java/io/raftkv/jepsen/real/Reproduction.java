@@ -30,7 +30,7 @@ public final class Reproduction {
                 exec "${JEPSEN_LITE:-jepsen-lite}" run %s "$@"
                 """.formatted(
                         run.plan().spec().arguments(run.target().export(report), faults) + flags));
-        var unused = script.toFile().setExecutable(true, false); // sh can run it in any case
+        var _ = script.toFile().setExecutable(true, false); // sh can run it in any case
         String version =
                 run.target().version().isEmpty() ? "unknown" : run.target().version();
         Files.writeString(report.resolve("version.txt"), version + "\n");

@@ -59,7 +59,7 @@ public final class RunTimer {
                 }
                 action.accept(step);
             };
-            var unused = executor.schedule(task, step.at().toNanos(), TimeUnit.NANOSECONDS);
+            var _ = executor.schedule(task, step.at().toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

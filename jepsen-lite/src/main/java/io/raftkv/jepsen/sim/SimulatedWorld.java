@@ -95,7 +95,7 @@ public final class SimulatedWorld {
     public static RunTrace runTrace(Plan plan, Build build) {
         return new RepeatedRun(
                 trace -> {
-                    var unused = Runner.run(new OneRun(plan, build, trace));
+                    var _ = Runner.run(new OneRun(plan, build, trace));
                 },
                 (explanation, time) ->
                         new OneRun(plan, build, SimulatedRun.usualTrace()).versionsAt(time, explanation));
@@ -202,7 +202,7 @@ public final class SimulatedWorld {
         private KeyVersions versionsAt(long time, String explanation) {
             var seen = new ArrayList<KeyVersions>();
             run.at(time, () -> seen.add(run.versionsOfKeyIn(explanation)));
-            var unused = Runner.run(this);
+            var _ = Runner.run(this);
             return seen.isEmpty() ? run.versionsOfKeyIn(explanation) : seen.getFirst();
         }
 

@@ -70,7 +70,7 @@ record Order(List<Turn> turns, boolean isByMessages) {
     }
 
     private static Copies copiesOf(String message, Map<String, Copies> messages) {
-        return messages.computeIfAbsent(message, unused -> new Copies());
+        return messages.computeIfAbsent(message, _ -> new Copies());
     }
 
     /** 0 if a message can arrive now, 1 if only as a duplicate of a copy that has arrived, and 2 if it is not sent yet. */

@@ -120,7 +120,7 @@ final class Reading {
                         "a recording can have at most " + TraceFields.limits().servers() + " servers");
             }
         }
-        return filesOfServers.computeIfAbsent(id, unused -> new LinkedHashSet<>());
+        return filesOfServers.computeIfAbsent(id, _ -> new LinkedHashSet<>());
     }
 
     /** A server whose name is spelled in two ways would seem to share its terms with another leader. */

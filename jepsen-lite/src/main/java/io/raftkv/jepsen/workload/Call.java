@@ -66,7 +66,7 @@ public final class Call<A> {
                         if (pause.isZero()) {
                             sent.request(1);
                         } else {
-                            var unused = rpc.after(pause).thenRun(() -> sent.request(1));
+                            var _ = rpc.after(pause).thenRun(() -> sent.request(1));
                         }
                     }
 
@@ -113,7 +113,7 @@ public final class Call<A> {
         var wish = new Wish<>(condition, new CompletableFuture<A>());
         wishes.add(wish);
         responses.forEach(wish::offer);
-        var unused = end.thenAccept(failure -> {
+        var _ = end.thenAccept(failure -> {
             responses.forEach(wish::offer);
             wish.response.completeExceptionally(failure);
         });

@@ -151,7 +151,7 @@ final class ElectionWorkload implements Workload {
         var lead = call.first();
         return rpc.within(Handovers.TIMEOUT, lead).thenCompose(hasWon -> {
             if (!lead.isDone()) {
-                var unused = call.cancel();
+                var _ = call.cancel();
                 return CompletableFuture.completedFuture(new Evidence().with("gaveUp", true));
             }
             return lead.thenApply(won -> {

@@ -98,7 +98,7 @@ final class Handovers<A> {
 
     /** Revokes both leases, without waiting. */
     static void end(Rpc rpc, Pair<?> pair) {
-        var unused = revoke(rpc, pair.holder).thenCompose(revoked -> revoke(rpc, pair.next));
+        var _ = revoke(rpc, pair.holder).thenCompose(revoked -> revoke(rpc, pair.next));
     }
 
     /** Lets a second client wait, and ends the turn of the first. */

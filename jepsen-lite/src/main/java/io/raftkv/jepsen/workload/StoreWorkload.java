@@ -199,7 +199,7 @@ final class StoreWorkload implements Workload {
         long older = Math.max(1, revision - random.nextInt(1, KvGenerator.RECENT));
         return StoreAttempts.of("Compact", request, Map.of("followedBy", older), (store, first) -> {
             var answer = store.compact(first);
-            var unused = store.compact(first.toBuilder().setRevision(older).build());
+            var _ = store.compact(first.toBuilder().setRevision(older).build());
             return answer;
         });
     }

@@ -36,7 +36,7 @@ final class UserWatches {
             var call = rpc.open(WatchGrpc.getWatchMethod(), request);
             return call.first().thenApply(first -> {
                 if (first.getCanceled() || !rpc.isRaftKv()) {
-                    var unused = call.cancel();
+                    var _ = call.cancel();
                 } else {
                     open.add(new Open(create.getWatchId(), call));
                 }

@@ -167,7 +167,7 @@ final class Visit {
                 ? answer
                 : answer.whenComplete((value, failure) -> {
                     // A request without an answer may still arrive, but then nothing depends on the lease any more.
-                    var unused = Handovers.revoke(root.on(rpc), question.lease());
+                    var _ = Handovers.revoke(root.on(rpc), question.lease());
                 });
     }
 

@@ -90,7 +90,7 @@ class JepsenLiteTest extends CommandTest {
     @Test
     @SuppressWarnings("try") // the lock is only held
     void twoRunsDoNotShareAReport() throws IOException {
-        try (var unused = LockFile.of(directory.resolve(".jepsen-lite.lock"))) {
+        try (var _ = LockFile.of(directory.resolve(".jepsen-lite.lock"))) {
             assertThat(run("run", "--time=1s", "--report=" + directory)).isEqualTo(2);
         }
 
@@ -197,7 +197,7 @@ class JepsenLiteTest extends CommandTest {
                 .isEqualTo(1);
         Path shrunk = Files.createDirectory(directory.resolve("shrunk"));
 
-        try (var unused = LockFile.of(shrunk.resolve(".jepsen-lite.lock"))) {
+        try (var _ = LockFile.of(shrunk.resolve(".jepsen-lite.lock"))) {
             assertThat(run("shrink", directory.resolve("run.json").toString())).isEqualTo(2);
         }
 

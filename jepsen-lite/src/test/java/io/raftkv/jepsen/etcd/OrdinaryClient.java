@@ -134,7 +134,7 @@ final class OrdinaryClient implements AutoCloseable {
 
     void compact(long revision) throws InterruptedException {
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
-        var unused = call(KVGrpc.getCompactMethod(), "kv/compaction", request);
+        var _ = call(KVGrpc.getCompactMethod(), "kv/compaction", request);
     }
 
     private <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, String path, Q request)

@@ -101,7 +101,7 @@ class ProcessNemesisTest {
 
     @Test
     void theEndOfOneFaultOfClientsLeavesAnotherInForce() {
-        var unused = network.clientAddress(0, places.getFirst());
+        var _ = network.clientAddress(0, places.getFirst());
         inject(
                 "client-partition",
                 Step.Phase.START,

@@ -139,7 +139,7 @@ class StateExamples {
     static class FirstOfAMap extends Visits {
         @Override
         Object visit(long page) {
-            var unused = super.visit(page);
+            var _ = super.visit(page);
             return visits.keySet().iterator().next();
         }
 

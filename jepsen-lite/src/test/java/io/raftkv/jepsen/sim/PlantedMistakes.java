@@ -244,7 +244,7 @@ public final class PlantedMistakes {
 
         @Override
         public CompletableFuture<PutResponse> put(PutRequest request) {
-            var unused = super.put(request);
+            var _ = super.put(request);
             return CompletableFuture.completedFuture(PutResponse.getDefaultInstance());
         }
     }

@@ -91,7 +91,7 @@ class WhereToLookTest {
         long follower = leader % 3 + 1;
         long applied = servers.cluster().node(follower).status().appliedIndex();
         servers.cluster().network().unplug(follower);
-        var unused = servers.store(leader).put(Etcd.put("a", "1"));
+        var _ = servers.store(leader).put(Etcd.put("a", "1"));
         simulation.runFor(Duration.ofMillis(300));
 
         assertThat(LaggingMembers.of(servers.cluster(), leader))

@@ -98,7 +98,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             // Read before the renewal: the lease may end directly after it, and a client must not believe that it still
             // held the lease at the revision that deleted its keys.
             var header = headers.get();
-            var unused = leases.keepAlive(request.getID(), caller).whenComplete((ttl, failure) -> {
+            var _ = leases.keepAlive(request.getID(), caller).whenComplete((ttl, failure) -> {
                 if (failure == null) {
                     answer(header, request.getID(), ttl);
                 } else {

@@ -41,7 +41,7 @@ final class RangeStream {
             }
             isReading = true;
         }
-        var unused = memory.build(parts::next).whenComplete((part, failure) -> {
+        var _ = memory.build(parts::next).whenComplete((part, failure) -> {
             if (failure != null) {
                 call.onError(Responses.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
             } else {

@@ -109,7 +109,7 @@ final class SnapshotSender {
             CompletableFuture<Currency> currency,
             Completion completion) {
         var stream = new SnapshotStream(call, version, maxPause);
-        var unused = currency.thenCompose(known -> memory.hold(MEMORY_BYTES).thenAccept(isGranted -> {
+        var _ = currency.thenCompose(known -> memory.hold(MEMORY_BYTES).thenAccept(isGranted -> {
                     if (isGranted) {
                         Thread.ofPlatform()
                                 .name("snapshot")

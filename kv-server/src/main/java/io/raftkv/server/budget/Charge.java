@@ -262,7 +262,7 @@ public final class Charge implements AutoCloseable {
             account.countForDistance(-queuedForDistance);
             account.remove(this);
             if (!awaited.isEmpty()) {
-                var unused = after(Duration.ZERO, () -> awaited.forEach(answer -> answer.complete(false)));
+                var _ = after(Duration.ZERO, () -> awaited.forEach(answer -> answer.complete(false)));
             }
             granted = 0;
             queued = 0;

@@ -323,7 +323,7 @@ public final class MemoryBudget implements AutoCloseable {
 
     private void later(Duration delay, Runnable task) {
         try {
-            var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException | UnsupportedOperationException noTimer) {
             // The server has stopped and its connections are closed, or the budget is unlimited and no call waits.
         }
@@ -426,6 +426,6 @@ public final class MemoryBudget implements AutoCloseable {
     /** Ends the thread. Calls that still wait get no answer. */
     @Override
     public void close() {
-        var unused = timer.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = timer.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

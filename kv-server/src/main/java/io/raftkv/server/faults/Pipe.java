@@ -97,7 +97,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
                 return;
             }
             waitingBytes -= content.readableBytes();
-            var unused = sink.write(content);
+            var _ = sink.write(content);
             isWritten = true;
         }
         if (isWritten) {
@@ -155,7 +155,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
             return;
         }
         channel.config().setOption(ChannelOption.SO_LINGER, 0);
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     /** The other connection accepts data again. */
@@ -181,7 +181,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     /** Closes the connection after everything written before. */
     private void end() {
         drop();
-        var unused = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        var _ = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     private void drop() {

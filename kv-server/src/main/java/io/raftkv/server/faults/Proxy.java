@@ -85,7 +85,7 @@ public final class Proxy implements AutoCloseable {
             Channel other = connected.channel();
             if (!outcome.isSuccess() || !accepted.isActive()) {
                 Pipe.reset(accepted);
-                var unused = other.close();
+                var _ = other.close();
                 return;
             }
             accepted.pipeline().addLast(new Pipe(there, accepted, other));

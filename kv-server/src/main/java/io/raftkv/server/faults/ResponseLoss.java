@@ -196,7 +196,7 @@ public final class ResponseLoss {
                     Pipe.reset(context.channel());
                 }
             }
-            var unused = context.write(message, promise);
+            var _ = context.write(message, promise);
         }
 
         private List<Integer> answeredBy(ByteBuf data) {

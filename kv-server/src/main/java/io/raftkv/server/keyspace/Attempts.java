@@ -30,7 +30,7 @@ final class Attempts {
     void begin(CompletableFuture<?> request, long now) {
         last = request;
         retryAt = now + PAUSE_NANOS;
-        var unused = request.whenComplete((result, failure) -> {
+        var _ = request.whenComplete((result, failure) -> {
             if (failure != null) {
                 LOG.debug(
                         "a step for a keyspace failed cause={}",

@@ -259,7 +259,7 @@ public final class KeyspaceAdmin {
             }
             var change = Changes.moveByHand(keyspace.group(), old.server(), to.id());
             try {
-                var unused = layout.after(change);
+                var _ = layout.after(change);
             } catch (CatalogException refused) {
                 throw new CatalogException(refused.kind(), cannot + refused.getMessage());
             }
@@ -366,7 +366,7 @@ public final class KeyspaceAdmin {
                 .setOrigin(store == null ? 0 : store.id())
                 .setReplaces(old == null ? 0 : old.group());
         var change = CatalogChange.newBuilder().setRestore(restore).build();
-        var unused = layout.after(change);
+        var _ = layout.after(change);
         if (old == null) {
             requireMachines(layout, replicas);
         }

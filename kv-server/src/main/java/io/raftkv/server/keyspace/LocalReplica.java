@@ -181,7 +181,7 @@ final class LocalReplica {
         RaftNode<?> started = site.start(launch);
         node = started;
         trouble = "";
-        var unused = started.failure().whenComplete((never, cause) -> {
+        var _ = started.failure().whenComplete((never, cause) -> {
             failure = RaftNode.causeOf(cause);
             wake.run();
         });

@@ -59,7 +59,7 @@ public final class EarlyRenewals {
             RenewLeases request,
             CompletableFuture<?> proposal,
             Consumer<Collection<StoredLease>> onCommitted) {
-        var unused = timer.apply(PAUSE).thenRun(() -> {
+        var _ = timer.apply(PAUSE).thenRun(() -> {
             if (!proposal.isDone()) {
                 onReader(() -> {
                     long next = store.state().appliedIndex() + 1;
@@ -72,7 +72,7 @@ public final class EarlyRenewals {
 
     /** If a step fails, the renewal is answered when it has been applied. */
     private void onReader(Runnable step) {
-        var unused = replicated.readNow(() -> {
+        var _ = replicated.readNow(() -> {
             step.run();
             return true;
         });
@@ -100,7 +100,7 @@ public final class EarlyRenewals {
                 return;
             }
             long commitIndex = node.status().commitIndex(); // first, because later entries may still be replaced
-            var unused = index > commitIndex
+            var _ = index > commitIndex
                     ? timer.apply(PAUSE).thenRun(() -> readFrom(index))
                     : node.readLog(index, BYTES_PER_READ)
                             .thenAccept(entries -> onReader(() -> follow(entries, commitIndex)));

@@ -60,7 +60,7 @@ final class Renewals {
     CompletableFuture<Long> renew(long id, Caller caller) {
         CompletableFuture<Long> answer;
         synchronized (this) {
-            answer = waiting.computeIfAbsent(new Renewal(caller, id), unused -> new CompletableFuture<>());
+            answer = waiting.computeIfAbsent(new Renewal(caller, id), _ -> new CompletableFuture<>());
             if (isUnderWay) {
                 return answer;
             }
@@ -81,13 +81,13 @@ final class Renewals {
                     proposeWaiting();
                 }
             };
-            var unusedTimer = timer.apply(MAX_WAIT).thenRun(end);
+            var _ = timer.apply(MAX_WAIT).thenRun(end);
             var proposal = propose.apply(caller, request, certain -> {
                 end.run();
                 certain.forEach(
                         lease -> Objects.requireNonNull(renewed.get(lease.id())).complete(lease.ttlSeconds()));
             });
-            var unused = proposal.whenComplete((answer, failure) -> {
+            var _ = proposal.whenComplete((answer, failure) -> {
                 end.run();
                 if (answer == null) {
                     renewed.values().forEach(each -> each.completeExceptionally(failure));

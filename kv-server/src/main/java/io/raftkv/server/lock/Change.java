@@ -29,7 +29,7 @@ final class Change implements Subscriber {
         var change = new Change();
         WatchStream stream = watches.open(change);
         stream.take(WatchRequest.newBuilder().setCreateRequest(wanted).build());
-        var unused = change.happened.whenComplete((done, cancelled) -> stream.close());
+        var _ = change.happened.whenComplete((done, cancelled) -> stream.close());
         return change.happened;
     }
 

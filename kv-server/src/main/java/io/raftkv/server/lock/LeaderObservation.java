@@ -47,7 +47,7 @@ public final class LeaderObservation implements AutoCloseable {
             }
             isLooking = true;
         }
-        var unused = line.first(name).whenComplete((first, failure) -> {
+        var _ = line.first(name).whenComplete((first, failure) -> {
             if (failure == null) {
                 tell(first);
             } else {
@@ -74,7 +74,7 @@ public final class LeaderObservation implements AutoCloseable {
                         .setStartRevision(revision + 1),
                 line.watches());
         change = next;
-        var unused = next.whenComplete((happened, refused) -> {
+        var _ = next.whenComplete((happened, refused) -> {
             if (refused == null) {
                 lookAgain();
             } else if (!next.isCancelled()) {

@@ -98,7 +98,7 @@ public record WaitQueue(ReplicatedStore store, Watches watches) {
         if (turn.isDone()) {
             return;
         }
-        var unused = lookAhead(name, claim).whenComplete((answer, failure) -> {
+        var _ = lookAhead(name, claim).whenComplete((answer, failure) -> {
             if (failure != null) {
                 turn.completeExceptionally(failure);
             } else if (!answer.getSucceeded()) {
@@ -113,8 +113,8 @@ public record WaitQueue(ReplicatedStore store, Watches watches) {
                                 .setStartRevision(answer.getHeader().getRevision() + 1)
                                 .addFilters(FilterType.NOPUT),
                         watches);
-                var unusedEnd = turn.whenComplete((done, cancelled) -> deletion.cancel(false));
-                var unusedNext = deletion.whenComplete((happened, refused) -> {
+                var _ = turn.whenComplete((done, cancelled) -> deletion.cancel(false));
+                var _ = deletion.whenComplete((happened, refused) -> {
                     if (refused == null) {
                         awaitTurn(name, claim, turn);
                     } else {
@@ -165,7 +165,7 @@ public record WaitQueue(ReplicatedStore store, Watches watches) {
     /** Gives up the place of a call that has failed, unless another call may have won it or has claimed it since. */
     void withdraw(Claim claim) {
         if (!claim.mayBeWon()) {
-            var unused = deleteIf(Compare.newBuilder()
+            var _ = deleteIf(Compare.newBuilder()
                     .setKey(claim.place().key())
                     .setTarget(Compare.CompareTarget.MOD)
                     .setResult(Compare.CompareResult.EQUAL)

@@ -58,14 +58,14 @@ public record Waiters(WaitQueue line, LeaseRequests leases) {
 
         private void take(WaitQueue.Claim claim, long lease) {
             var turn = line.awaitTurn(name, claim);
-            var unused = turn.whenComplete((revision, failure) -> {
+            var _ = turn.whenComplete((revision, failure) -> {
                 if (failure == null) {
                     outcome.complete(new Won(claim.place(), lease, revision));
                 } else {
                     outcome.completeExceptionally(failure);
                 }
             });
-            var unusedEnd = outcome.whenComplete((won, failure) -> {
+            var _ = outcome.whenComplete((won, failure) -> {
                 if (failure != null) {
                     turn.cancel(false);
                     line.withdraw(claim);
@@ -83,7 +83,7 @@ public record Waiters(WaitQueue line, LeaseRequests leases) {
      */
     public Turn begin(ByteString name, long lease, ByteString value) {
         var turn = new Turn(name);
-        var unused = leaseOf(lease)
+        var _ = leaseOf(lease)
                 .thenCompose(known ->
                         line.join(name, known, value, turn.outcome).thenAccept(claim -> turn.take(claim, known)))
                 .whenComplete((joined, failure) -> {

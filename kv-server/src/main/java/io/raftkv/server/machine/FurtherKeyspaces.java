@@ -134,7 +134,7 @@ public final class FurtherKeyspaces {
         this.service = new KeyspacesService(admin, prepared);
         machine.discovery().open(admin, health);
         catalog.store().onCatalogChange(this::followCatalog);
-        var unused = table.beginFirstLook().thenRun(this::caughtUp);
+        var _ = table.beginFirstLook().thenRun(this::caughtUp);
         this.control = parts.add(ControlPlane.start(
                 environment,
                 catalog,

@@ -159,7 +159,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         var host = parts.add(
                 RaftHost.open(config, environment, WalDirectory.open(machine.config(), WalDirectory.KEYSPACES)));
         stopped.addAll(host.replicas());
-        var unused = host.failure().whenComplete((none, cause) -> fail(cause));
+        var _ = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));
         ThisMachine.followFreeSpace(rocks::followFreeSpace, parts);
         ThisMachine.flushRegularly(rocks::flushIfSpaceAllows, parts);
@@ -240,7 +240,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                     NamedEnvironment.of(storage.checks(), launch.keyspace().name()),
                     store,
                     parts);
-            var unused = node.failure().whenComplete((none, cause) -> {
+            var _ = node.failure().whenComplete((none, cause) -> {
                 if (isOfTheDisk(RaftNode.causeOf(cause), storage.rocks()) || hasLostWrites(replica)) {
                     fail(cause);
                 }

@@ -129,7 +129,7 @@ public record ThisMachine(
                 LOG.warn("could not adapt the store to the free disk space, will try again cause={}", e.getMessage());
             }
         };
-        var unused = thread.scheduleWithFixedDelay(logged, 0, 1, TimeUnit.SECONDS);
+        var _ = thread.scheduleWithFixedDelay(logged, 0, 1, TimeUnit.SECONDS);
     }
 
     /** Whether the other voters of a node are a majority without it, or it has not yet learned of any. */

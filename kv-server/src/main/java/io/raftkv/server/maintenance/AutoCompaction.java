@@ -123,7 +123,7 @@ public final class AutoCompaction implements LoopBody {
             return false;
         }
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
-        var unused = replicated.compact(request).whenComplete((done, failure) -> log(revision, failure));
+        var _ = replicated.compact(request).whenComplete((done, failure) -> log(revision, failure));
         return true;
     }
 

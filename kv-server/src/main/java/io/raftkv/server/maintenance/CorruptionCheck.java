@@ -135,7 +135,7 @@ public final class CorruptionCheck implements LoopBody {
                             + " as 'kvctl diagnose' says, then clear the alarm member={}",
                     member == UNKNOWN_MEMBER ? "unknown" : Long.toHexString(member));
             if (!store.alarms().has(member, AlarmType.CORRUPT)) {
-                var unused = alarms.raise(member, AlarmType.CORRUPT).whenComplete(CorruptionCheck::logFailure);
+                var _ = alarms.raise(member, AlarmType.CORRUPT).whenComplete(CorruptionCheck::logFailure);
             }
         }
     }

@@ -62,7 +62,7 @@ public final class QuotaWatch implements LoopBody {
             if (store.alarms().has(self, AlarmType.NOSPACE)) {
                 raiseAt = now + AFTER_CLEARING_NANOS;
             } else if (now >= raiseAt && quota.isExceeded()) {
-                var unused = raise();
+                var _ = raise();
             }
         } catch (StorageException e) {
             LOG.warn("could not measure the store, will try again cause={}", e.getMessage());

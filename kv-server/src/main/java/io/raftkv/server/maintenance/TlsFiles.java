@@ -56,7 +56,7 @@ record TlsFiles(
                                 .flatMap(ClientSecurity.AcceptedClients::revoked)
                                 .map(list -> new PemFile("--client-crl-file", list)),
                         false));
-            case ClientSecurity.Generated ignored ->
+            case ClientSecurity.Generated _ ->
                 all.add(new TlsFiles(
                         CLIENT,
                         pem(TlsFlags.AUTO_TLS, ClientSecurity.Generated.certificate(config.dataDir())),
@@ -64,7 +64,7 @@ record TlsFiles(
                         Optional.empty(),
                         Optional.empty(),
                         false));
-            case ClientSecurity.Plaintext ignored -> {
+            case ClientSecurity.Plaintext _ -> {
                 // There is no certificate.
             }
         }

@@ -52,7 +52,7 @@ public final class RemovalWatch {
     public boolean look() {
         var status = node.status();
         if (isLeftOut(status)) {
-            var unused = directory.known().thenAccept(this::checkOwn);
+            var _ = directory.known().thenAccept(this::checkOwn);
         }
         looksWithoutLeader = status.leader() == 0 ? looksWithoutLeader + 1 : 0;
         if (looksWithoutLeader >= LOOKS_WITHOUT_LEADER) {

@@ -66,7 +66,7 @@ public final class RetirementWatch {
             wasRetired = true;
             retiringSince = clock.getAsLong();
             isRetiring = true;
-            var unused = Pause.of(BEFORE_HANDOVER).thenRun(handover::begin);
+            var _ = Pause.of(BEFORE_HANDOVER).thenRun(handover::begin);
         }
     }
 

@@ -75,7 +75,7 @@ public final class WalDirectory {
         var directory = new WalDirectory(config, part);
         Path walDir = config.walDir();
         if (walDir != null && !Files.isSymbolicLink(directory.log)) {
-            try (var unused = NioDisk.open(directory.log).lock()) {
+            try (var _ = NioDisk.open(directory.log).lock()) {
                 directory.moveTo(walDir.toAbsolutePath());
             } catch (RuntimeException inUse) {
                 throw inUse;

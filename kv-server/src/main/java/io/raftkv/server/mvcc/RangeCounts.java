@@ -171,7 +171,7 @@ public final class RangeCounts {
         byte[] to = end.toByteArray();
         boolean lasts = deletedKeys >= minKeysPerGap() && addLastingGap(from, to, deletedKeys, revision);
         if (!lasts || newerKeys >= minKeysPerGap()) { // either way, there is a later revision, so this one is complete
-            pastGaps.computeIfAbsent(revision, unused -> new KeyGaps(maxChangeBytes / 4 / PAST_REVISIONS, 0))
+            pastGaps.computeIfAbsent(revision, _ -> new KeyGaps(maxChangeBytes / 4 / PAST_REVISIONS, 0))
                     .add(from, to, revision);
             if (pastGaps.size() > PAST_REVISIONS) {
                 pastGaps.pollFirstEntry();

@@ -122,7 +122,7 @@ final class Reclamation {
     /** Performs a run that is requested or worth it, after everything that was to be freed is freed. */
     void run(BooleanSupplier everythingIsFreed) {
         if (isWorthIt() && everythingIsFreed.getAsBoolean()) {
-            var unused = request();
+            var _ = request();
         }
         var answer = take(everythingIsFreed);
         if (answer == null) {

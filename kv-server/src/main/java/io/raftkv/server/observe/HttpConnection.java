@@ -69,8 +69,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         var response = request.decoderResult().isFailure()
                 ? CompletableFuture.completedFuture(malformed())
                 : answer(endpoints, request, context.channel());
-        var unused =
-                response.thenAccept(ready -> context.writeAndFlush(ready).addListener(ChannelFutureListener.CLOSE));
+        var _ = response.thenAccept(ready -> context.writeAndFlush(ready).addListener(ChannelFutureListener.CLOSE));
     }
 
     @Override
@@ -78,7 +77,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         if (!(cause instanceof ReadTimeoutException)) {
             log.debug("HTTP connection failed remote={}", context.channel().remoteAddress(), cause);
         }
-        var unused = context.close();
+        var _ = context.close();
     }
 
     /** The response to a request for a page, on any port. The future never fails. */

@@ -263,7 +263,7 @@ public final class StoppedMember implements AutoCloseable {
             MvccStore store;
             try {
                 store = new MvccStore(data, WITHOUT_CACHES);
-                var unused = store.hash(0);
+                var _ = store.hash(0);
             } catch (StorageException e) {
                 damage.add(damageOf(e));
                 data.close();
@@ -319,7 +319,7 @@ public final class StoppedMember implements AutoCloseable {
                     ? new StoredReplica.SoundLog(disk, identity, Survivor.lastEntryOf(disk, identity))
                     : null;
         } catch (StorageException e) {
-            var unused = damageOf(e); // the attempt to open it has reported the same damage
+            var _ = damageOf(e); // the attempt to open it has reported the same damage
             return null;
         }
     }

@@ -191,12 +191,12 @@ public final class Replica {
 
     /** Retries an idempotent request until it succeeds. Ends when the node has stopped, not when the lifecycle is closed. */
     private void repeatUntilDone(String what, Supplier<CompletableFuture<?>> request) {
-        var unused = CompletableFuture.completedFuture(request)
+        var _ = CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
                 .whenComplete((done, failure) -> {
                     if (failure != null && !(RaftNode.causeOf(failure) instanceof RaftException.Stopped)) {
                         LOG.debug("a request of this member failed, will try again request={}", what, failure);
-                        var unusedRetry = resources
+                        var _ = resources
                                 .timer()
                                 .apply(Duration.ofSeconds(1))
                                 .thenRun(() -> repeatUntilDone(what, request));

@@ -426,7 +426,7 @@ public final class ApplyBatch implements AutoCloseable {
             store.announceRetirement();
         }
         if (reclaims) {
-            var unused = store.compaction().reclaim(); // on every member, because any disk may be full
+            var _ = store.compaction().reclaim(); // on every member, because any disk may be full
         }
     }
 

@@ -93,7 +93,7 @@ final class TrainingLoad {
     }
 
     private void readEvents(Watcher watcher) {
-        var unused = watcher.nextAsync().thenRunAsync(() -> {
+        var _ = watcher.nextAsync().thenRunAsync(() -> {
             missing.remove(Outcome.EVENT);
             readEvents(watcher);
         });
@@ -105,7 +105,7 @@ final class TrainingLoad {
             ended.complete(null);
             return;
         }
-        var unused = request(client, prefix, number)
+        var _ = request(client, prefix, number)
                 .whenComplete((result, failure) -> loop(client, prefix, number + 1, ended));
     }
 

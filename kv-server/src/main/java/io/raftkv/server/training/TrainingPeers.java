@@ -64,7 +64,7 @@ final class TrainingPeers {
     public static void main(String[] arguments) throws InterruptedException {
         LogOutput.useServerConfiguration();
         ProcessHandle.current().parent().ifPresent(observed -> {
-            var unused = observed.onExit().thenRun(() -> System.exit(1));
+            var _ = observed.onExit().thenRun(() -> System.exit(1));
         });
         var directory = Path.of(arguments[0]);
         var load = Duration.ofMillis(Long.parseLong(arguments[1]));

@@ -55,7 +55,7 @@ final class FutureWatches {
             readAt = now + RETRY_NANOS;
             isReading = true;
             var beforeRead = List.copyOf(suspects);
-            var unused = linearizableRead
+            var _ = linearizableRead
                     .get()
                     .whenCompleteAsync(
                             (index, failure) -> {

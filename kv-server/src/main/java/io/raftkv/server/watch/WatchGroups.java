@@ -62,8 +62,7 @@ final class WatchGroups {
         for (PastEvent event : events) {
             selections.forEachAround(event.key(), selection -> {
                 if (selection.wants(event)) {
-                    matches.computeIfAbsent(selection, unused -> new ArrayList<>())
-                            .add(event);
+                    matches.computeIfAbsent(selection, _ -> new ArrayList<>()).add(event);
                 }
             });
         }

@@ -135,7 +135,7 @@ class MemoryBudgetTest {
         var campaign = connect("candidate").open();
         assertThat(campaign.tryAcquire(120 * MIB)).isTrue();
         campaign.stallAfter(Duration.ofSeconds(30));
-        var unused = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
+        var _ = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
 
         pass(Duration.ofSeconds(30));
         assertThat(closed).isEmpty();
@@ -199,7 +199,7 @@ class MemoryBudgetTest {
     @Test
     void clientThatReadsIsNotClosedUnlessItNeglectsOneCallForLong() {
         var reading = unread("reading", 120 * MIB);
-        var unused = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
+        var _ = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
 
         for (int i = 0; i < 2 * MemoryAccount.TIMEOUT_FOR_ONE_CALL; i++) {
             reading.account().progress(MemoryAccount.PROGRESS_BYTES);
@@ -220,7 +220,7 @@ class MemoryBudgetTest {
         var account = connect("suspended");
         fill(account).forEach(charge -> charge.setSending(true));
 
-        var unused = account.open().acquire(MIB, Charge.NO_TIMEOUT);
+        var _ = account.open().acquire(MIB, Charge.NO_TIMEOUT);
         pass(TIMEOUT.multipliedBy(2));
 
         assertThat(closed).containsExactly("suspended");
@@ -233,7 +233,7 @@ class MemoryBudgetTest {
                 .open();
         assertThat(call.tryAcquire(120 * MIB)).isTrue();
         call.setSending(true);
-        var unused = connect("other").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
+        var _ = connect("other").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
         pass(TIMEOUT.multipliedBy(2));
 
         call.setSending(false);

@@ -105,7 +105,7 @@ class ResponseLossTest {
         while (headers.isReadable()) {
             connection.writeInbound(headers.readBytes(1));
         }
-        var unused = connection.writeAndFlush(Unpooled.buffer().writeZero(5).writeInt(stream));
+        var _ = connection.writeAndFlush(Unpooled.buffer().writeZero(5).writeInt(stream));
     }
 
     private void request(String text) {
@@ -113,6 +113,6 @@ class ResponseLossTest {
     }
 
     private void respond(String text) {
-        var unused = connection.writeAndFlush(Unpooled.copiedBuffer(text, US_ASCII));
+        var _ = connection.writeAndFlush(Unpooled.copiedBuffer(text, US_ASCII));
     }
 }

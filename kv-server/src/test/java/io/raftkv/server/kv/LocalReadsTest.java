@@ -98,7 +98,7 @@ class LocalReadsTest {
         var requests = requestsAt(3, false);
         letPass(10);
         cluster.network().plugIn(3);
-        var unused = requests.linearize();
+        var _ = requests.linearize();
         letPass(5);
         cluster.network().unplug(3);
 

@@ -98,7 +98,7 @@ class StalledMemberTest {
         isSlow = true;
         cluster.disk(full).repair();
         letPass(2);
-        var unused = requestsAt(cluster.leaders().getFirst())
+        var _ = requestsAt(cluster.leaders().getFirst())
                 .put(PutRequest.newBuilder().setKey(KEY).build());
         letPass(8);
 

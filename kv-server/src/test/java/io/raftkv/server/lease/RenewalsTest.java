@@ -53,7 +53,7 @@ class RenewalsTest {
     @Test
     void eachCallerHasItsOwnEntryAndADeniedLeaseFailsNoOther() {
         var ann = Caller.of("ann", 1);
-        var unused = renewals.renew(1, ann);
+        var _ = renewals.renew(1, ann);
         var denied = renewals.renew(2, ann);
         var permitted = renewals.renew(3, ann);
         var ofAnother = renewals.renew(2, Caller.of("bob", 1));

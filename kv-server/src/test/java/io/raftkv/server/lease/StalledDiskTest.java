@@ -60,7 +60,7 @@ class StalledDiskTest {
         member.letPass(Duration.ofMillis(millisAfterGrant));
 
         member.disk().slowDown(Duration.ofMillis(1_400));
-        var unused = services.leases().keepAlive(other, Caller.MEMBER);
+        var _ = services.leases().keepAlive(other, Caller.MEMBER);
         var renewal = services.leases().keepAlive(lease, Caller.MEMBER);
 
         assertThat(member.await(renewal)).isEqualTo(5);
@@ -82,7 +82,7 @@ class StalledDiskTest {
 
     private void renewInTurn(List<Long> leases, int seconds) {
         for (int step = 0; step < 10 * seconds; step++) {
-            var unused = services.leases().keepAlive(leases.get(step % leases.size()), Caller.MEMBER);
+            var _ = services.leases().keepAlive(leases.get(step % leases.size()), Caller.MEMBER);
             member.letPass(STEP);
         }
     }
@@ -95,7 +95,7 @@ class StalledDiskTest {
     }
 
     private void write() {
-        var unused = member.replicated()
+        var _ = member.replicated()
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("key"))
                         .build());

@@ -237,7 +237,7 @@ class CompactionTest {
         store.crash();
         assertThat(store.store.compaction().reclaimableBytes()).isGreaterThan(1_000);
 
-        var unused = store.store.compaction().reclaim();
+        var _ = store.store.compaction().reclaim();
         store.finishCompaction();
         store.memory.flush();
         store.crash();

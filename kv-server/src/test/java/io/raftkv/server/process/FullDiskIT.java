@@ -118,7 +118,7 @@ class FullDiskIT {
         for (int i = 0; i < draw.leases(); i++) {
             long id = cluster.insist("a lease", name, client -> client.leases().grant(Duration.ofMinutes(10)))
                     .id();
-            var unused = background.scheduleWithFixedDelay(() -> renew(name, id), 0, 300, TimeUnit.MILLISECONDS);
+            var _ = background.scheduleWithFixedDelay(() -> renew(name, id), 0, 300, TimeUnit.MILLISECONDS);
         }
     }
 

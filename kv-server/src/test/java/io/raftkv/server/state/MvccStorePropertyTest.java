@@ -106,12 +106,12 @@ class MvccStorePropertyTest {
                             write.request().toByteString().asReadOnlyByteBuffer()));
                     expected.add(model.apply(write.request()));
                 }
-                case Steps.EndBatch ignored -> endBatch();
+                case Steps.EndBatch _ -> endBatch();
                 case Steps.Read read -> {
                     endBatch();
                     compare(read.request());
                 }
-                case Steps.Flush ignored -> {
+                case Steps.Flush _ -> {
                     endBatch();
                     disk.flush();
                     memory.flush();
@@ -122,11 +122,11 @@ class MvccStorePropertyTest {
                     endBatch();
                     (free.onDisk() ? onDisk : inMemory).compaction().step();
                 }
-                case Steps.Crash ignored -> {
+                case Steps.Crash _ -> {
                     endBatch();
                     crash();
                 }
-                case Steps.Replace ignored -> {
+                case Steps.Replace _ -> {
                     endBatch();
                     replace();
                 }

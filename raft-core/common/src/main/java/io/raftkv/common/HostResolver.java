@@ -75,7 +75,7 @@ public final class HostResolver extends NameResolver {
 
     @Override
     public void refresh() {
-        var unused = lookup.apply(args)
+        var _ = lookup.apply(args)
                 .handle((found, failure) -> failure == null ? StatusOr.fromValue(group(found)) : unknown(failure))
                 .thenAccept(result -> args.getSynchronizationContext().execute(() -> tell(result)));
     }

@@ -21,7 +21,7 @@ public final class Uninterrupted {
 
     /** Runs the work without this thread's pending interrupt, and restores it afterwards. A new interrupt still has effect. */
     public static <E extends Exception> void run(Action<E> work) throws E {
-        var unused = call(() -> {
+        var _ = call(() -> {
             work.run();
             return true;
         });

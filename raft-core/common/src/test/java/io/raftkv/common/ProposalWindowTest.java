@@ -39,8 +39,8 @@ class ProposalWindowTest {
 
     @Test
     void proposalsOfMediumSizeWaitOnlyForEachOther() {
-        var unused = propose(3 * LARGE);
-        unused = propose(LARGE);
+        var _ = propose(3 * LARGE);
+        var _ = propose(LARGE);
 
         var medium = propose(LARGE / 2);
         var next = propose(LARGE / 2);
@@ -54,14 +54,14 @@ class ProposalWindowTest {
 
     @Test
     void proposalsBehindAFailedOneAreRefusedWithoutBeingMade() {
-        var unused = propose(2 * LARGE);
+        var _ = propose(2 * LARGE);
         var behind = propose(LARGE);
 
         proposed.getFirst().completeExceptionally(new IllegalStateException("the outcome is unknown"));
 
         assertThat(proposed).hasSize(1);
         assertThatThrownBy(behind::join).hasMessageContaining("too many requests");
-        unused = propose(2 * LARGE);
+        var _ = propose(2 * LARGE);
         assertThat(proposed).hasSize(2);
     }
 }

@@ -132,7 +132,7 @@ public final class InMemoryStateMachine<R> extends StoredStateMachine<R> {
                 || !space.postponement().isEmpty()) { // then an attempt in vain would displace the log
             var counted = new ChunkedOutput((chunk, offset) -> {});
             try {
-                var unused = saveWithIndex(counted);
+                var _ = saveWithIndex(counted);
             } catch (IOException e) {
                 throw ofTheState(e);
             }

@@ -294,7 +294,7 @@ final class OnDiskStateMachine<R> extends StoredStateMachine<R> {
             synchronized (files) {
                 taken = source.putInto(temporary);
             }
-            var unused = taken.verified();
+            var _ = taken.verified();
             return temporary;
         } catch (IOException | RuntimeException e) {
             DiskFiles.deleteUnused(temporary);

@@ -215,7 +215,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Like {@link #makeDurable}, for a caller that need not know when it has finished. */
     public void persist() {
-        var unused = makeDurable();
+        var _ = makeDurable();
     }
 
     /**

@@ -234,7 +234,7 @@ public abstract sealed class StoredStateMachine<R> implements StateMachine<R>
     public CompletableFuture<Checksum> checksum(long fromIndex) {
         var sums = checksums(fromIndex);
         var result = sums.thenApply(both -> new Checksum(both.index(), both.ofAll()));
-        var unused = result.whenComplete((checksum, failure) -> sums.cancel(false));
+        var _ = result.whenComplete((checksum, failure) -> sums.cancel(false));
         return result;
     }
 

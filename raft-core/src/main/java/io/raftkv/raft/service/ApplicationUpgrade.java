@@ -32,7 +32,7 @@ record ApplicationUpgrade(RaftNode<ByteBuffer> node, StateRunner<?> own, StatePe
             Map<Long, Member> members = ask(configuration);
             Optional<ByteBuffer> next = VersionSwitch.next(members.values());
             if (next.isPresent() && configuration.equals(node.status().configuration())) {
-                var unused = StatePeers.answersOf(
+                var _ = StatePeers.answersOf(
                         List.<Future<ByteBuffer>>of(node.propose(next.get()))); // the next round sees whether it worked
             } else if (!obstacles(members).equals(reported)) {
                 reported = obstacles(members);

@@ -80,14 +80,14 @@ final class ClientCodec {
 
     private static ClientFailure.Kind kindOf(RaftException failure) {
         return switch (failure) {
-            case RaftException.OutcomeUnknown ignored -> ClientFailure.Kind.OUTCOME_UNKNOWN;
-            case RaftException.NoLeader ignored -> ClientFailure.Kind.NO_LEADER;
-            case RaftException.TimedOut ignored -> ClientFailure.Kind.TIMED_OUT;
-            case RaftException.Overloaded ignored -> ClientFailure.Kind.OVERLOADED;
-            case RaftException.DiskFull ignored -> ClientFailure.Kind.DISK_FULL;
-            case RaftException.ChangeRefused ignored -> ClientFailure.Kind.CHANGE_REFUSED;
-            case RaftException.TransferFailed ignored -> ClientFailure.Kind.TRANSFER_FAILED;
-            case RaftException.Stopped ignored -> ClientFailure.Kind.STOPPED;
+            case RaftException.OutcomeUnknown _ -> ClientFailure.Kind.OUTCOME_UNKNOWN;
+            case RaftException.NoLeader _ -> ClientFailure.Kind.NO_LEADER;
+            case RaftException.TimedOut _ -> ClientFailure.Kind.TIMED_OUT;
+            case RaftException.Overloaded _ -> ClientFailure.Kind.OVERLOADED;
+            case RaftException.DiskFull _ -> ClientFailure.Kind.DISK_FULL;
+            case RaftException.ChangeRefused _ -> ClientFailure.Kind.CHANGE_REFUSED;
+            case RaftException.TransferFailed _ -> ClientFailure.Kind.TRANSFER_FAILED;
+            case RaftException.Stopped _ -> ClientFailure.Kind.STOPPED;
         };
     }
 

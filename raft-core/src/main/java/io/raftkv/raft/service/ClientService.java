@@ -81,7 +81,7 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
             respond(responses, failed(new RaftException.NoLeader("the server is starting")));
         } else {
             long begin = System.nanoTime();
-            var unused = CompletableFuture.completedFuture(request)
+            var _ = CompletableFuture.completedFuture(request)
                     .thenCompose(same -> answer(serving, request, responses))
                     .exceptionally(failure -> failed(RaftNode.causeOf(failure)))
                     .thenAccept(response -> {
@@ -145,8 +145,8 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
                 case Step.Join added -> Addresses.parse(added.address());
                 case Step.AddVoter added -> Addresses.parse(added.address());
                 case Step.Move moved -> Addresses.parse(moved.address());
-                case Step.Promote ignored -> {}
-                case Step.Remove ignored -> {}
+                case Step.Promote _ -> {}
+                case Step.Remove _ -> {}
             }
         }
         return change;

@@ -102,7 +102,7 @@ public final class RaftServer implements AutoCloseable {
         this.leaderTransfer =
                 new LeaderTransfer(node, System::nanoTime, config.raft().electionTimeout());
         this.meters = new ServerMeters(registry, state, session, StateRunner.of(machine));
-        var unused = node.failure().whenComplete((never, cause) -> meters.remove());
+        var _ = node.failure().whenComplete((never, cause) -> meters.remove());
     }
 
     /**
@@ -395,7 +395,7 @@ public final class RaftServer implements AutoCloseable {
          * @throws IllegalArgumentException if it is no such id
          */
         public Builder skipEntry(String entryId) {
-            var unused = ApplyException.indexIn(entryId.strip());
+            var _ = ApplyException.indexIn(entryId.strip());
             assembly.skipped.add(entryId.strip());
             return this;
         }

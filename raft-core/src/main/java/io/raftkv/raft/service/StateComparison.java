@@ -141,7 +141,7 @@ final class StateComparison {
                 calls.add(tell(answer, isOutvoted, members));
             }
         }
-        var unused = StatePeers.answersOf(calls); // the next comparison repeats a report that was lost
+        var _ = StatePeers.answersOf(calls); // the next comparison repeats a report that was lost
     }
 
     private Future<ComparisonReport> tell(ChecksumResponse answer, boolean isOutvoted, Configuration members) {

@@ -57,7 +57,7 @@ final class StateService extends RaftStatesGrpc.RaftStatesImplBase {
     void handOverIfDiverged() {
         RaftNode<?> serving = node;
         if (serving != null && machine.hasDiverged()) {
-            var unused = serving.transferLeadership(0);
+            var _ = serving.transferLeadership(0);
         }
     }
 

@@ -223,7 +223,7 @@ public final class Session implements AutoCloseable {
             registeringUntil = command.deadline();
         }
         long nonce = clock.randomLong();
-        var unused = CompletableFuture.completedFuture(withoutCommand(Kind.REGISTER, 0, nonce))
+        var _ = CompletableFuture.completedFuture(withoutCommand(Kind.REGISTER, 0, nonce))
                 .thenCompose(request -> Fence.NONE.call(() -> cluster.apply(request, command.timeLeft())))
                 .thenApply(reply -> Reply.decode(reply).result().getLong())
                 .whenComplete((id, failure) -> {
@@ -277,7 +277,7 @@ public final class Session implements AutoCloseable {
             current = null;
         }
         if (session != null) {
-            var unused = Fence.NONE.call(
+            var _ = Fence.NONE.call(
                     () -> cluster.apply(withoutCommand(Kind.CLOSE, session.id(), session.nonce()), timeout));
         }
     }

@@ -52,7 +52,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
         channel = context.http2()
                 .newChannel(socket, context.connectionSettings(), security, server, CONNECT_TIMEOUT_MILLIS);
         call = channel.newCall(SendMethod.SENDER);
-        var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Null for plain text. */

@@ -224,7 +224,7 @@ final class PeerLink {
         tryStep(() -> {
             var lookup = context.hosts().find(next);
             state = new LookingUp(lookup);
-            var unused = lookup.whenCompleteAsync((found, failure) -> lookedUp(lookup, found, failure), loop);
+            var _ = lookup.whenCompleteAsync((found, failure) -> lookedUp(lookup, found, failure), loop);
         });
     }
 
@@ -289,7 +289,7 @@ final class PeerLink {
     void onWelcome(OutgoingStream welcomed, RaftProto.Welcome welcome) {
         var replaced = stream;
         if (replaced != null) {
-            var unused = loop.schedule(replaced::close, REPLACED_STREAM_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(replaced::close, REPLACED_STREAM_MILLIS, TimeUnit.MILLISECONDS);
         }
         lastReached = ((Opening) state).address();
         state = new Idle();

@@ -229,7 +229,7 @@ final class PeerTable {
 
     private void leaveLater(long peer) {
         if (leaving.add(peer)) {
-            var unused = context.loops().next().schedule(() -> leave(peer), LEAVE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = context.loops().next().schedule(() -> leave(peer), LEAVE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -43,7 +43,7 @@ class EndOfANodeTest {
     void readsTimeOutWhileTheStateMachineBlocks() {
         start(Duration.ofSeconds(1));
         await().until(() -> {
-            var unused = node.propose(ByteBuffer.allocate(0));
+            var _ = node.propose(ByteBuffer.allocate(0));
             return gate.hasQueuedThreads();
         });
 
@@ -54,7 +54,7 @@ class EndOfANodeTest {
     @Test
     void closeFailsWaitingReadsBeforeItWaitsForTheStateMachine() {
         start(TIMEOUT);
-        var unused = node.propose(ByteBuffer.allocate(0));
+        var _ = node.propose(ByteBuffer.allocate(0));
         await().until(gate::hasQueuedThreads);
         var query = node.query(() -> 1);
 
@@ -77,7 +77,7 @@ class EndOfANodeTest {
     @Test
     void requestThatWaitsWhenTheNodeFailsIsToldWhy() {
         start(TIMEOUT);
-        var unused = node.propose(ByteBuffer.allocate(1));
+        var _ = node.propose(ByteBuffer.allocate(1));
         await().until(gate::hasQueuedThreads);
         var query = node.query(() -> 1);
 

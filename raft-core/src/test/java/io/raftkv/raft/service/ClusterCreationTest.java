@@ -26,7 +26,7 @@ class ClusterCreationTest extends LoopbackServers {
     @Test
     void recoveryKeepsTheStateAndRefusesTheOldClusterIdAndIsNotRepeated() {
         startAlone();
-        var unused = servers.get(1L).propose(bytes(5)).join();
+        var _ = servers.get(1L).propose(bytes(5)).join();
         servers.get(1L).close();
         Path survivor = directory.resolve("7-1");
         assertThatThrownBy(() -> builder(CLUSTER, 2).initFromSurvivors(Sum::new, survivor))
@@ -49,7 +49,7 @@ class ClusterCreationTest extends LoopbackServers {
     @Tag("slow")
     void firstServerThatLosesItsDiskDoesNotContinueAsASecondCluster(String call) throws IOException {
         startAlone();
-        var unused = servers.get(1L).propose(bytes(5)).join();
+        var _ = servers.get(1L).propose(bytes(5)).join();
         servers.get(1L).close();
         Function<RaftServer.Builder, RaftServer> create = first -> {
             if (call.equals("init")) {
@@ -96,7 +96,7 @@ class ClusterCreationTest extends LoopbackServers {
         assertThatThrownBy(() -> first.start(new Sum())).hasMessageContaining("call init first");
         first.init(new Sum());
         servers.put(1L, first.start(new Sum()));
-        var unused = servers.get(1L).propose(bytes(5)).join();
+        var _ = servers.get(1L).propose(bytes(5)).join();
         Path backup = directory.resolve("backup");
         servers.get(1L).backup(backup).join();
         byte[] saved = Files.readAllBytes(backup);
@@ -119,11 +119,11 @@ class ClusterCreationTest extends LoopbackServers {
     @Test
     void reportOfARecoverySaysThatItsSourceWasALearner() {
         startAlone();
-        var unused = client(CLUSTER, 1)
+        var _ = client(CLUSTER, 1)
                 .changeMembers(MembershipChange.of(new Step.AddLearner(2, address(2))))
                 .join();
         servers.put(2L, builder(CLUSTER, 2).join(address(1)).start(new Sum()));
-        var unusedSum = servers.get(2L).propose(bytes(5)).join();
+        var _ = servers.get(2L).propose(bytes(5)).join();
         servers.values().forEach(RaftServer::close);
 
         assertThat(builder(8, 2).initFromSurvivors(Sum::new, directory.resolve("7-2")))

@@ -92,7 +92,7 @@ class DifferingStatesTest extends LoopbackServers {
 
         @Override
         public void load(DataInput in) throws IOException {
-            var unused = in.readLong();
+            var _ = in.readLong();
         }
     }
 
@@ -150,7 +150,7 @@ class DifferingStatesTest extends LoopbackServers {
     void snapshotFromBeforeTheDifferenceIsNoRepair() {
         var sessions = new ClientSessions(new Sum());
         var machine = StoredStateMachine.of(NioDisk.open(directory), sessions);
-        var unused = machine.apply(List.of(new LogEntry(10, 1, EntryType.COMMAND, 0, 0, bytes(5))));
+        var _ = machine.apply(List.of(new LogEntry(10, 1, EntryType.COMMAND, 0, 0, bytes(5))));
         var service = new StateService(new Identity(CLUSTER, 1), machine, sessions);
 
         var accepted = service.accept(ComparisonReport.newBuilder()
@@ -184,7 +184,7 @@ class DifferingStatesTest extends LoopbackServers {
 
         @Override
         public void load(DataInput in) throws IOException {
-            var unused = in.readInt();
+            var _ = in.readInt();
             sum.load(in);
         }
     }

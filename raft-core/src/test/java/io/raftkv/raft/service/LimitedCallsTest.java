@@ -111,7 +111,7 @@ class LimitedCallsTest {
 
     @Test
     void compressedRequestsCountWithTheirFullSize() throws IOException {
-        var unused = start();
+        var _ = start();
         options = options.withCompression("gzip");
 
         unfinishedQueries(connect(), 24, MIB);
@@ -121,7 +121,7 @@ class LimitedCallsTest {
 
     @Test
     void requestCountsWhileTheNodeHasItEvenIfItsClientHasGivenUp() throws IOException {
-        var unused = start();
+        var _ = start();
         var channel = connect();
         mayExecute = new CompletableFuture<>();
         var abandoned = unfinishedQueries(channel, 1, 16 * MIB - 100).getFirst();
@@ -141,7 +141,7 @@ class LimitedCallsTest {
 
     @Test
     void requestWhoseTimeIsUpBeforeItsTurnIsNeverSent() throws IOException {
-        var unused = start();
+        var _ = start();
         try (var hasty = new RaftClient(CLUSTER, List.of("127.0.0.1:" + port), security, Duration.ofNanos(1))) {
             assertThatThrownBy(hasty.propose(ByteBuffer.allocate(MIB))::join)
                     .hasCauseInstanceOf(RaftException.Overloaded.class)
@@ -151,7 +151,7 @@ class LimitedCallsTest {
 
     @Test
     void numberOfOpenCallsIsLimitedEvenIfTheyAreEmpty() throws IOException {
-        var unused = start();
+        var _ = start();
 
         unfinishedQueries(connect(), 16_500, 0);
 
@@ -197,7 +197,7 @@ class LimitedCallsTest {
         opened.add(builder.start(new Counted()));
         var client = new RaftClient(CLUSTER, List.of(address), security, TIMEOUT, TIMEOUT);
         opened.add(client);
-        var unused = client.members().join();
+        var _ = client.members().join();
         return client;
     }
 

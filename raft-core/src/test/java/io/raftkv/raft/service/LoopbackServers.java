@@ -114,6 +114,6 @@ abstract class LoopbackServers {
     }
 
     String address(long id) {
-        return addresses.computeIfAbsent(id, unused -> "127.0.0.1:" + FreePorts.pick());
+        return addresses.computeIfAbsent(id, _ -> "127.0.0.1:" + FreePorts.pick());
     }
 }

@@ -62,7 +62,7 @@ class RaftServerTest extends LoopbackServers {
                 .join()
                 .leader();
         var client = client(CLUSTER, Math.max(1, leader));
-        var unused = client.propose(bytes(0)).join();
+        var _ = client.propose(bytes(0)).join();
 
         var sums = Stream.generate(() -> client.propose(bytes(1))).limit(200).toList();
         servers.get(Math.max(1, leader)).close();
@@ -75,7 +75,7 @@ class RaftServerTest extends LoopbackServers {
     @Test
     void serverJoinsWithOneCallAndTheJobFollowsTheLeadership() {
         startAlone();
-        var unused = servers.get(1L).propose(bytes(5)).join();
+        var _ = servers.get(1L).propose(bytes(5)).join();
         var tokens = new CopyOnWriteArrayList<Long>();
         var builder = builder(CLUSTER, 2).join(address(1)).listener(RaftListener.whileLeader(token -> {
             tokens.add(token);
@@ -154,7 +154,7 @@ class RaftServerTest extends LoopbackServers {
         servers.put(1L, initialMember(1, 3).start(new Sum()));
         var node = servers.get(1L).node();
         var waiting = node.participation().toCompletableFuture();
-        var unused = waiting.whenComplete((nothing, stopped) -> node.close());
+        var _ = waiting.whenComplete((nothing, stopped) -> node.close());
         assertThatThrownBy(node.participation().toCompletableFuture().orTimeout(1, TimeUnit.MILLISECONDS)::join)
                 .hasCauseInstanceOf(TimeoutException.class);
 
@@ -177,8 +177,7 @@ class RaftServerTest extends LoopbackServers {
         assertThatThrownBy(() -> server.node().propose(ByteBuffer.allocate(limit)))
                 .hasMessageContaining("3776 that the transport can carry");
         for (int i = 0; i < 10; i++) {
-            var unused =
-                    server.propose(ByteBuffer.allocate(3776 - SESSION_BYTES)).join();
+            var _ = server.propose(ByteBuffer.allocate(3776 - SESSION_BYTES)).join();
         }
 
         start.accept(3); // needs all of them at once
@@ -242,7 +241,7 @@ class RaftServerTest extends LoopbackServers {
 
         // Server 2 never starts an election by itself. A busy machine can make a transfer time out.
         await().until(() -> {
-            var unused = servers.get(1L).propose(bytes(1)).join();
+            var _ = servers.get(1L).propose(bytes(1)).join();
             servers.get(1L).close();
             startAlone();
             return servers.get(2L).node().status().leader() == 2;
@@ -258,15 +257,14 @@ class RaftServerTest extends LoopbackServers {
         servers.put(1L, comparing.apply(initialMember(1, 1)).start(new Sum()));
         var diverging = new Sum();
         servers.put(2L, comparing.apply(builder(CLUSTER, 2)).join(address(1)).start(diverging));
-        var unused = servers.get(2L).propose(bytes(5)).join();
+        var _ = servers.get(2L).propose(bytes(5)).join();
         StateChecksums before = await().until(
                         servers.get(2L)::compareStates,
                         result -> result.notCompared().isEmpty());
         assertThat(before.checksums()).hasSize(2);
         assertThat(meters.counter("raft.state.differences").count()).isZero();
 
-        var unusedSum =
-                servers.get(2L).node().query(() -> diverging.apply(bytes(1))).join();
+        var _ = servers.get(2L).node().query(() -> diverging.apply(bytes(1))).join();
 
         await().until(() -> meters.counter("raft.state.differences").count() > 0);
     }
@@ -300,7 +298,7 @@ class RaftServerTest extends LoopbackServers {
         var state = new Zeros();
         servers.put(1L, initialMember(1, 1).start(state));
         var reading = client(CLUSTER, 1);
-        var unused = reading.query(bytes(1)).join();
+        var _ = reading.query(bytes(1)).join();
         var stuck = new ArrayList<ManagedChannel>();
         var refusals = new ArrayList<List<Status.Code>>();
         CompletableFuture<ByteBuffer> large;

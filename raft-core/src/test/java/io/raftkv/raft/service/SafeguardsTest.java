@@ -125,7 +125,7 @@ class SafeguardsTest extends LoopbackServers {
                 }
             });
             Runtime.getRuntime().addShutdownHook(new Thread(server::close));
-            var unused = server.propose(bytes(1));
+            var _ = server.propose(bytes(1));
         }
     }
 
@@ -144,7 +144,7 @@ class SafeguardsTest extends LoopbackServers {
 
     static final class OnDisk {
         public static void main(String[] args) {
-            var unused = serverOfProcess(args, FileSum::new);
+            var _ = serverOfProcess(args, FileSum::new);
             System.out.println("the server has started");
         }
     }

@@ -106,7 +106,7 @@ class ServerAssemblyTest extends LoopbackServers {
                 .hasCauseInstanceOf(RaftException.OutcomeUnknown.class);
 
         for (int bytes = 0; bytes < 32 << 20; bytes += size) {
-            var unused = server.propose(ByteBuffer.allocate(size));
+            var _ = server.propose(ByteBuffer.allocate(size));
         }
         assertThat(server.propose(ByteBuffer.allocate(size)).exceptionNow())
                 .isInstanceOf(RaftException.Overloaded.class);

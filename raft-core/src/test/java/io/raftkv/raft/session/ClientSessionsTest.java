@@ -34,11 +34,11 @@ class ClientSessionsTest {
 
     @Test
     void snapshotHasTheFormatOfTheBareStateUntilASessionBegins() throws IOException {
-        var unused = sessions.apply(bytes(5));
+        var _ = sessions.apply(bytes(5));
         assertThat(saved(sessions)).isEqualTo(saved(sum));
 
         long session = register();
-        var unusedReply = send(new Request(Kind.CLOSE, session, NONCE, 0, 0, ByteBuffer.allocate(0)));
+        var _ = send(new Request(Kind.CLOSE, session, NONCE, 0, 0, ByteBuffer.allocate(0)));
         restart(saved(sessions));
         assertThat(register()).isGreaterThan(session);
     }
@@ -46,7 +46,7 @@ class ClientSessionsTest {
     @Test
     void repeatedCommandGetsItsFirstResultAndIsNotAppliedAgain() {
         long session = register();
-        var unused = add(session, 1, 0);
+        var _ = add(session, 1, 0);
         assertThat(add(session, 2, 0).result()).isEqualTo(bytes(2));
 
         assertThat(add(session, 1, 0).result()).isEqualTo(bytes(1));
@@ -56,7 +56,7 @@ class ClientSessionsTest {
     @Test
     void lateCopyOfACommandThatItsClientHasGivenUpHasNoEffect() {
         long session = register();
-        var unused = add(session, 2, 1);
+        var _ = add(session, 2, 1);
 
         assertThat(add(session, 1, 0).outcome()).isEqualTo(Outcome.SESSION_EXPIRED);
         assertThat(sum.value()).isEqualTo(1);
@@ -66,7 +66,7 @@ class ClientSessionsTest {
     void snapshotHasTheResultsAndTheOrderInWhichSessionsEnd() throws IOException {
         long first = register();
         long second = register();
-        var unused = add(first, 1, 0);
+        var _ = add(first, 1, 0);
         restart(saved(sessions));
         for (int more = 2; more <= ClientSessions.MAX_SESSIONS; more++) {
             assertThat(register()).isEqualTo(more + 1);
@@ -111,7 +111,7 @@ class ClientSessionsTest {
 
     @Test
     void stateAndCommandsFromBeforeSessionsAreAccepted() throws IOException {
-        var unused = sum.apply(bytes(40));
+        var _ = sum.apply(bytes(40));
         restart(saved(sum));
 
         assertThat(sessions.apply(bytes(2))).isEqualTo(bytes(42));
@@ -160,7 +160,7 @@ class ClientSessionsTest {
 
     @Test
     void stateLoadsFromAnInputThatIsNoStream(@TempDir Path directory) throws IOException {
-        var unused = sum.apply(bytes(40));
+        var _ = sum.apply(bytes(40));
         Path file = Files.write(directory.resolve("state"), saved(sum));
         var loaded = new Sum();
 

@@ -227,8 +227,7 @@ class GrpcTransportTest {
 
         var one = servers.start(
                 1,
-                ignored -> GrpcTransportConfig.of(
-                        config.clusterId(), config.groupId(), 1, config.listenAddresses(), peers));
+                _ -> GrpcTransportConfig.of(config.clusterId(), config.groupId(), 1, config.listenAddresses(), peers));
 
         await().until(() -> one.isConnectedTo(2));
     }

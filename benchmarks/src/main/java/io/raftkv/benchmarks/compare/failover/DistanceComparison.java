@@ -73,7 +73,7 @@ final class DistanceComparison {
 
     private void putSteadily(ServerKind kind, ComparedServers servers) {
         try (var client = new PacedPuts(servers.endpoints())) {
-            var unused = client.send(STEADY_SECONDS / 2);
+            var _ = client.send(STEADY_SECONDS / 2);
             double[] millis = client.send(STEADY_SECONDS).stream()
                     .mapToDouble(put -> put.isAcknowledged() ? put.ended() - put.sent() : Double.POSITIVE_INFINITY)
                     .sorted()
@@ -97,7 +97,7 @@ final class DistanceComparison {
         }
         int leader = new Members(voters).awaitAllCaughtUp(TIMEOUT);
         String follower = servers.endpoints().get((leader + 1) % VOTERS);
-        var unused = millisOfList(follower);
+        var _ = millisOfList(follower);
         add(kind, "a list of 15 MB at a follower, ms", millisOfList(follower));
 
         var repairs = new ArrayList<LastingFault.Repair>();

@@ -96,7 +96,7 @@ final class OutageComparison {
         members.awaitAllCaughtUp(TIMEOUT);
         var repairs = new ArrayList<LastingFault.Repair>();
         try (var client = new PacedPuts(servers.endpoints())) {
-            var unused = client.send(WARM_UP_SECONDS);
+            var _ = client.send(WARM_UP_SECONDS);
             int leader = members.awaitAllCaughtUp(TIMEOUT);
             var puts = CompletableFuture.supplyAsync(() -> client.send(SECONDS));
             TimeUnit.SECONDS.sleep(1);

@@ -132,7 +132,7 @@ final class UniquePuts implements AutoCloseable {
             if (ending) {
                 ended.countDown();
             } else {
-                var unused = afterFailure.schedule(this::next, PAUSE_AFTER_FAILURE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = afterFailure.schedule(this::next, PAUSE_AFTER_FAILURE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

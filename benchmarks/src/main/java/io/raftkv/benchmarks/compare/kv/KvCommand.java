@@ -113,13 +113,13 @@ public final class KvCommand implements Callable<Integer> {
             turn.measure(KvPlan.firstPuts(MANY).withGoClients(), () -> program.put(MANY, requests));
             turn.measure(KvPlan.firstPuts(1).withGoClients(), () -> program.put(1, requests / 10));
             while (System.nanoTime() - begin < plan.load().toNanos()) {
-                var unused = program.put(MANY, requests);
+                var _ = program.put(MANY, requests);
             }
             turn.measure(KvPlan.puts(MANY).withGoClients(), () -> program.put(MANY, 2 * requests));
             turn.measure(KvPlan.puts(1).withGoClients(), () -> program.put(1, requests / 10));
             turn.load().fill(MANY);
             for (boolean isSerializable : new boolean[] {false, true}) {
-                var unused = program.get(MANY, 2 * requests, isSerializable);
+                var _ = program.get(MANY, 2 * requests, isSerializable);
                 turn.measure(
                         KvPlan.gets(isSerializable).withGoClients(),
                         () -> program.get(MANY, 5 * requests, isSerializable));

@@ -39,7 +39,7 @@ final class ResourceSamples implements AutoCloseable {
         this.servers = servers;
         this.directory = directory;
         this.run = run;
-        var unused = timer.scheduleAtFixedRate(this::sample, 0, SECONDS, TimeUnit.SECONDS);
+        var _ = timer.scheduleAtFixedRate(this::sample, 0, SECONDS, TimeUnit.SECONDS);
     }
 
     private IntStream eachServer() {

@@ -51,12 +51,12 @@ final class Traffic implements AutoCloseable {
                 .map(namespace -> client.watch(Watch.of(KeyRange.prefix(namespace))))
                 .toList();
         watchers.forEach(this::follow);
-        var unused = timer.scheduleAtFixedRate(
+        var _ = timer.scheduleAtFixedRate(
                 this::update, 0, 1_000_000_000L * KEYS_PER_TRANSACTION / updatesPerSecond, TimeUnit.NANOSECONDS);
     }
 
     private void follow(Watcher watcher) {
-        var unused = watcher.nextAsync().thenAcceptAsync(batch -> {
+        var _ = watcher.nextAsync().thenAcceptAsync(batch -> {
             batch.events()
                     .forEach(event ->
                             seen.add(new Update(event.pair().key(), event.pair().modRevision())));
@@ -79,7 +79,7 @@ final class Traffic implements AutoCloseable {
                         .map(put -> Put.of(put.getKey(), put.getValue()))
                         .toArray(Op[]::new));
         long begin = System.nanoTime();
-        var unused = client.txnAsync(txn).whenComplete((result, failure) -> {
+        var _ = client.txnAsync(txn).whenComplete((result, failure) -> {
             if (result == null) {
                 failed.increment();
             } else {

@@ -34,7 +34,7 @@ final class Pace {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
             long sentAt = System.nanoTime();
-            var unused = request.get().whenComplete((response, failure) -> {
+            var _ = request.get().whenComplete((response, failure) -> {
                 if (failure == null) {
                     latencies.recordValue(Math.min(System.nanoTime() - sentAt, MAX_LATENCY_NANOS));
                     succeeded.incrementAndGet();
@@ -42,7 +42,7 @@ final class Pace {
                 ended.release();
             });
         }
-        var unused = ended.tryAcquire(requests, MAX_LATENCY_NANOS, TimeUnit.NANOSECONDS);
+        var _ = ended.tryAcquire(requests, MAX_LATENCY_NANOS, TimeUnit.NANOSECONDS);
         return Measurement.of(latencies, requests - succeeded.get(), System.nanoTime() - begin);
     }
 }

@@ -107,7 +107,7 @@ public final class PathCommand implements Callable<Integer> {
         try (var servers = ComparedServers.startIdle(program, "")) {
             Thread.sleep(IDLE.multipliedBy(2));
             var use = servers.use();
-            var unused = leaderOf(servers); // they did start
+            var _ = leaderOf(servers); // they did start
             System.out.printf(
                     Locale.ROOT,
                     "| %s | %.1f | %.0f |%n",
@@ -180,7 +180,7 @@ public final class PathCommand implements Callable<Integer> {
         }
         var strace = new ProcessBuilder("strace", "-f", "-c", "-p", Long.toString(pid)).start();
         try (var summary = strace.errorReader(StandardCharsets.UTF_8)) {
-            var unused = summary.readLine(); // it has attached, or says why not
+            var _ = summary.readLine(); // it has attached, or says why not
             long sent = send(request, requests, TRACED_LOAD);
             strace.toHandle().destroy(); // Process.destroy would close the stream
             var calls = JvmCounts.systemCallsIn(summary.lines().collect(Collectors.joining("\n")));

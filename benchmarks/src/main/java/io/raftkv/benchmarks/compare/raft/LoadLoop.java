@@ -150,8 +150,7 @@ final class LoadLoop implements AutoCloseable {
         @Override
         public void failed(Throwable cause) {
             run.errors.incrementAndGet();
-            var unused =
-                    afterFailure.schedule(() -> next(System.nanoTime()), RETRY_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = afterFailure.schedule(() -> next(System.nanoTime()), RETRY_AFTER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

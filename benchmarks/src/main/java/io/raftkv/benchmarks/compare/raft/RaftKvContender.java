@@ -61,13 +61,13 @@ final class RaftKvContender implements Contender {
     @Override
     public void handLeadershipTo(int member) {
         if (leads()) {
-            var unused = node.transferLeadership(id(member));
+            var _ = node.transferLeadership(id(member));
         }
     }
 
     @Override
     public void propose(ByteBuffer payload, Answer answer) {
-        var unused = node.propose(payload).whenComplete((count, failure) -> {
+        var _ = node.propose(payload).whenComplete((count, failure) -> {
             if (failure == null) {
                 answer.applied();
             } else {

@@ -103,7 +103,7 @@ final class RatisContender implements Contender {
             return;
         }
         try {
-            var unused = server.transferLeadershipAsync(new TransferLeadershipRequest(
+            var _ = server.transferLeadershipAsync(new TransferLeadershipRequest(
                     client, self, GROUP, calls.incrementAndGet(), id(member), TRANSFER_TIMEOUT_MS));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -123,7 +123,7 @@ final class RatisContender implements Contender {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            var unused = group().submitClientRequestAsync(request).whenComplete((reply, failure) -> {
+            var _ = group().submitClientRequestAsync(request).whenComplete((reply, failure) -> {
                 answered.add(call);
                 if (failure != null) {
                     answer.failed(failure);

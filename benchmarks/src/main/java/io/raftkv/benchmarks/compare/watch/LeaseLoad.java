@@ -78,7 +78,7 @@ final class LeaseLoad implements AutoCloseable {
             return;
         }
         long sentAt = System.nanoTime();
-        var unused = operation.apply(i).whenComplete((done, failure) -> {
+        var _ = operation.apply(i).whenComplete((done, failure) -> {
             if (failure == null) {
                 latencies.recordValue(Math.min(System.nanoTime() - sentAt, MAX_LATENCY_NANOS));
             } else {

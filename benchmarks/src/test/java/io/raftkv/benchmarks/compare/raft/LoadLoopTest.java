@@ -93,7 +93,7 @@ class LoadLoopTest {
         public void propose(ByteBuffer payload, Answer answer) {
             mostOutstanding.accumulateAndGet(outstanding.incrementAndGet(), Math::max);
             block();
-            var unused = answers.schedule(() -> answer(answer), delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = answers.schedule(() -> answer(answer), delay.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         /** Blocks the caller, as a library with a full queue does. */

@@ -104,7 +104,7 @@ public record EtcdStore(long revision, SortedMap<String, Pair> pairs) {
     public static void requireMeaning(String function, EtcdMessage request) {
         switch (function) {
             case "Range" -> {
-                var unused = range(request, List.of(Pair.ABSENT, Pair.ABSENT));
+                var _ = range(request, List.of(Pair.ABSENT, Pair.ABSENT));
             }
             case "Txn" -> {
                 request.messages("compare").forEach(compare -> holds(compare, Pair.ABSENT));
@@ -116,7 +116,7 @@ public record EtcdStore(long revision, SortedMap<String, Pair> pairs) {
                 }
             }
             default -> {
-                var unused = EMPTY.execute(function, request);
+                var _ = EMPTY.execute(function, request);
             }
         }
         EMPTY.in(request);

@@ -91,7 +91,7 @@ public final class Client {
         long begin = scene.simulation().now();
         var reply = new CompletableFuture<T>();
         scene.send(name, server, request, () -> {
-            var unused = action.get().whenComplete((answer, failure) -> {
+            var _ = action.get().whenComplete((answer, failure) -> {
                 String said = failure == null
                         ? text.apply(answer)
                         : "no: " + RaftNode.causeOf(failure).getMessage();

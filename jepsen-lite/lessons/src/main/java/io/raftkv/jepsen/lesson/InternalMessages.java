@@ -60,7 +60,7 @@ final class InternalMessages {
         for (Trace.Event event : events) {
             if (event instanceof Trace.Event.Delivered(long time, Packet.OfMessage(Message message))) {
                 var link = new Link(message.from(), message.to());
-                String text = known.computeIfAbsent(link, unused -> new News()).in(message);
+                String text = known.computeIfAbsent(link, _ -> new News()).in(message);
                 if (!text.isEmpty()) {
                     messages.add(new Step.Message(
                             sentAt(link, time),

@@ -63,7 +63,7 @@ public final class PartitionedCluster {
         }
         while (!PARTITIONS.stream().allMatch(partition -> leaderOf(partition) == partition)) {
             PARTITIONS.stream().filter(partition -> leaderOf(partition) != 0).forEach(partition -> {
-                var unused = leader(partition).transferLeadership(partition);
+                var _ = leader(partition).transferLeadership(partition);
             });
             scene.pass(A_WHILE);
         }
@@ -143,7 +143,7 @@ public final class PartitionedCluster {
         String name = SimulatedCluster.addressOf(leader);
         var answer = new CompletableFuture<String>();
         scene.send(process, name, text, () -> {
-            var unused = execute(partition, leader, request)
+            var _ = execute(partition, leader, request)
                     .thenAccept(said -> scene.send(name, process, said, () -> answer.complete(said)));
         });
         return answer;

@@ -38,7 +38,7 @@ public final class StoreCluster {
         var cluster = servers.cluster();
         while (!cluster.leaders().equals(List.of(FIRST))) {
             for (long leader : cluster.leaders()) {
-                var unused = cluster.node(leader).transferLeadership(FIRST);
+                var _ = cluster.node(leader).transferLeadership(FIRST);
             }
             scene.pass(A_WHILE);
         }

@@ -96,8 +96,8 @@ final class ExplorerRun {
                     act(new Action.Timeout(server));
                 }
             }
-            case ServerEvent.Propose ignored -> act(new Action.Propose(server));
-            case ServerEvent.Read ignored -> act(new Action.Read(server));
+            case ServerEvent.Propose _ -> act(new Action.Propose(server));
+            case ServerEvent.Read _ -> act(new Action.Read(server));
             case ServerEvent.Change change ->
                 act(actionOf(server, change.change().steps()));
             case ServerEvent.Transfer(long target) -> act(new Action.Transfer(server, number(target)));

@@ -27,7 +27,7 @@ final class Histories {
 
     History of(SafetyInvariants guarantees) {
         long[] hashes = fingerprints.of(guarantees);
-        return known.computeIfAbsent(hashes[0], unused -> new History(guarantees, hashes, new IdentityHashMap<>()));
+        return known.computeIfAbsent(hashes[0], _ -> new History(guarantees, hashes, new IdentityHashMap<>()));
     }
 
     /**

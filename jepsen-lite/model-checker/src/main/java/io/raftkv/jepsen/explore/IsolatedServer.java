@@ -106,7 +106,7 @@ final class IsolatedServer {
                 step(new Input.Tick());
             }
             case ServerEvent.Suspect() -> step(new Input.LeaderUnreachable());
-            case ServerEvent.Stand ignored -> throw new IllegalArgumentException("more than one server takes part");
+            case ServerEvent.Stand _ -> throw new IllegalArgumentException("more than one server takes part");
             case ServerEvent.Silence() -> {
                 clock.pass(2 * server.raft().config().electionTimeout().toNanos());
                 step(new Input.Tick());

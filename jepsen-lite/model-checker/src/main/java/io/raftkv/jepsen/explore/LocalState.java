@@ -161,10 +161,10 @@ final class LocalState {
         }
         boolean isOld = message.term() < term();
         return switch (message) {
-            case AppendEntriesResponse ignored -> isOld;
-            case TimeoutNow ignored -> isOld;
-            case RequestVoteResponse ignored -> isOld || !isCandidate;
-            case RequestVote ignored -> !isOld && votedFor != 0;
+            case AppendEntriesResponse _ -> isOld;
+            case TimeoutNow _ -> isOld;
+            case RequestVoteResponse _ -> isOld || !isCandidate;
+            case RequestVote _ -> !isOld && votedFor != 0;
             default -> false;
         };
     }

@@ -54,7 +54,7 @@ final class LocalStates {
     LocalState start(long id) {
         var server = newServer(id);
         var hashes = fingerprints.of(server.state());
-        return known.computeIfAbsent(hashes[0], unused -> new LocalState(server, null, null, hashes));
+        return known.computeIfAbsent(hashes[0], _ -> new LocalState(server, null, null, hashes));
     }
 
     private IsolatedServer newServer(long id) {
@@ -114,7 +114,7 @@ final class LocalStates {
             return new Transition(event, state, new int[0], List.of(), false, describe(failure));
         }
         var hashes = fingerprints.of(server.state());
-        var next = known.computeIfAbsent(hashes[0], unused -> new LocalState(server, state, event, hashes));
+        var next = known.computeIfAbsent(hashes[0], _ -> new LocalState(server, state, event, hashes));
         if (next == state && event instanceof ServerEvent.Receive) {
             spare = server;
             stateOfSpare = state;

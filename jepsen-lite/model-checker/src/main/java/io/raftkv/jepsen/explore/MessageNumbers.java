@@ -22,7 +22,7 @@ final class MessageNumbers {
 
     int numberOf(Message message) {
         var own = fingerprints.of(message);
-        return numbers.computeIfAbsent(own[0], unused -> {
+        return numbers.computeIfAbsent(own[0], _ -> {
             messages.add(message);
             hashes.add(own);
             return messages.size() - 1;

@@ -92,12 +92,12 @@ sealed interface ServerEvent {
     private static String text(Step step) {
         String server = "server " + step.server();
         return switch (step) {
-            case Step.AddLearner ignored -> "add " + server + " as a learner";
-            case Step.AddVoter ignored -> "add " + server + " as a voter";
-            case Step.Join ignored -> "let " + server + " join";
-            case Step.Promote ignored -> "promote " + server;
-            case Step.Remove ignored -> "remove " + server;
-            case Step.Move ignored -> "move " + server;
+            case Step.AddLearner _ -> "add " + server + " as a learner";
+            case Step.AddVoter _ -> "add " + server + " as a voter";
+            case Step.Join _ -> "let " + server + " join";
+            case Step.Promote _ -> "promote " + server;
+            case Step.Remove _ -> "remove " + server;
+            case Step.Move _ -> "move " + server;
         };
     }
 }

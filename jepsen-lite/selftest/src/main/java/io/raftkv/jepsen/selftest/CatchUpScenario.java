@@ -58,7 +58,7 @@ record CatchUpScenario(ScenarioCluster tested) {
         tested.hasChecked().set(true);
         boolean hasWon = tested.await(turn).isPresent();
         if (hasWon) {
-            var unused = tested.await(news);
+            var _ = tested.await(news);
         }
         if ((turn.isDone() && (news.isDone() || !hasWon))
                 || tested.await(store.range(Etcd.get(KEY))).isEmpty()) {

@@ -126,7 +126,7 @@ final class ClientScenario {
         tested.enableAuthentication().ifPresent(wrong::add);
         var change = AuthUserChangePasswordRequest.newBuilder().setName(USER).setPassword(PASSWORD);
         within(Duration.ofSeconds(3), () -> {
-            var unused = rpc.ask(AuthGrpc.getUserChangePasswordMethod(), change.build());
+            var _ = rpc.ask(AuthGrpc.getUserChangePasswordMethod(), change.build());
         });
     }
 

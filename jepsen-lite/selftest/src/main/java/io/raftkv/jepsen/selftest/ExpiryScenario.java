@@ -38,7 +38,7 @@ record ExpiryScenario(ScenarioCluster tested) {
         var wrong = new ArrayList<String>();
         for (int i = 0; i < LEASES; i++) {
             long late = SHORT.minusMillis(600).plusMillis(30L * i).toNanos();
-            var unused = store.grantLease(Etcd.grant(0, SHORT.toSeconds()))
+            var _ = store.grantLease(Etcd.grant(0, SHORT.toSeconds()))
                     .thenAccept(
                             granted -> simulation.schedule(late, () -> renewAndLook(store, granted.getID(), wrong)));
         }
@@ -50,10 +50,10 @@ record ExpiryScenario(ScenarioCluster tested) {
     private void renewAndLook(Store store, long id, List<String> wrong) {
         long sent = tested.simulation().now();
         var look = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
-        var unused = store.keepAlive(Etcd.keepAlive(id))
+        var _ = store.keepAlive(Etcd.keepAlive(id))
                 .thenAccept(renewed -> tested.simulation()
                         .schedule(Duration.ofSeconds(1).toNanos(), () -> {
-                            var unusedLook = store.timeToLive(look).thenAccept(left -> {
+                            var _ = store.timeToLive(look).thenAccept(left -> {
                                 long age = tested.simulation().now() - sent;
                                 if (renewed.getTTL() > 0 && left.getTTL() < 0 && age < SHORT.toNanos()) {
                                     wrong.add("a lease was renewed for " + renewed.getTTL()

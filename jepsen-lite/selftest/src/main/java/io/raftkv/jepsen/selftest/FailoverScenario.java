@@ -128,7 +128,7 @@ final class FailoverScenario {
         expect("the event of a watch", server, TIMEOUT, watcher.thenCompose(Watcher::nextAsync));
         var lease = clientAt(server).leaseAsync(TIMEOUT);
         var renewed = new CompletableFuture<Boolean>();
-        var unused = lease.thenCompose(Lease::lost)
+        var _ = lease.thenCompose(Lease::lost)
                 .whenComplete((lost, failure) -> renewed.completeExceptionally(
                         failure != null ? failure : new IllegalStateException("the lease was lost")));
         simulation.schedule(TIMEOUT.plus(PROMPT).toNanos(), () -> renewed.complete(true));
@@ -176,7 +176,7 @@ final class FailoverScenario {
     private void giveUpAndRetry(long server) {
         KvClient client = clientAt(server, PROMPT.dividedBy(2));
         Put put = Put.of("retried", "1");
-        var unused = client.putAsync(put);
+        var _ = client.putAsync(put);
         simulation.schedule(ELECTION.toNanos(), () -> expect("its second write", server, PROMPT, client.putAsync(put)));
     }
 

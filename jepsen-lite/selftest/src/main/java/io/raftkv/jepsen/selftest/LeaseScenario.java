@@ -36,7 +36,7 @@ record LeaseScenario(ClientScenario scenario) {
                     lastSent.set(scenario.simulation().now());
                 }
             });
-            var unused = client.leaseAsync(TTL).thenAccept(lease -> hold(lease, script, lastSent));
+            var _ = client.leaseAsync(TTL).thenAccept(lease -> hold(lease, script, lastSent));
         }
     }
 

@@ -61,7 +61,7 @@ final class MemberScenario {
 
     /** Returns the first wrong answer. */
     Optional<String> run() {
-        var unused = (random.nextInt(3) == 0 ? promoteJoiningMember() : add())
+        var _ = (random.nextInt(3) == 0 ? promoteJoiningMember() : add())
                 .flatMap(this::update)
                 .flatMap(this::remove);
         return Optional.ofNullable(wrong);

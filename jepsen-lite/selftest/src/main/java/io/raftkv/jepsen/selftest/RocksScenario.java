@@ -149,7 +149,7 @@ final class RocksScenario {
                 requireSame(contents(neighbour), contents(ofNeighbour), "a snapshot has changed another store");
             }
             write(store, model, possible::add);
-            var unused = store.reclaim();
+            var _ = store.reclaim();
             requireSame(contents(store), contents(model), "reclaiming space has changed the data");
             losePower("reclaiming space");
             neighbour.close();
@@ -313,7 +313,7 @@ final class RocksScenario {
         promised("a flush");
         install(store, ROUNDS + 1);
         write(store, model, possible::add);
-        var unused = store.reclaim();
+        var _ = store.reclaim();
         store.flush();
         promised("a snapshot, reclaiming space and a flush");
     }

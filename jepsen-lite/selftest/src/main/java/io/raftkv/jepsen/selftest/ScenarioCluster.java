@@ -110,7 +110,7 @@ record ScenarioCluster(
     void addLearner(long id) {
         cluster().add(id);
         var learner = new MembershipChange.Step.AddLearner(id, SimulatedCluster.addressOf(id));
-        var unused = await(cluster().node(leader).changeMembers(MembershipChange.of(learner)));
+        var _ = await(cluster().node(leader).changeMembers(MembershipChange.of(learner)));
         simulation.runFor(Duration.ofSeconds(1)); // to catch up
     }
 
@@ -123,7 +123,7 @@ record ScenarioCluster(
     /** Writes more entries than the log retains, and makes the store durable. */
     void compactLog(long server) {
         for (int written = 0; written <= servers.config().raft().retainedEntries(); written += WRITES_AT_ONCE) {
-            var unused = answerTo(
+            var _ = answerTo(
                     server,
                     store -> CompletableFuture.allOf(Stream.generate(() -> store.put(Etcd.put(KEY, "2")))
                                     .limit(WRITES_AT_ONCE)

@@ -80,7 +80,7 @@ final class WatchScenario {
         var keys =
                 deletes ? List.of(changes.getLast().key()) : List.of(PREFIX + "a" + left % 3, PREFIX + "b" + left % 2);
         keys.forEach(key -> txn.addSuccess(deletes ? Etcd.op(Etcd.delete(key)) : Etcd.op(Etcd.put(key, "" + left))));
-        var unused = scenario.store().txn(txn.build()).whenComplete((answer, failure) -> {
+        var _ = scenario.store().txn(txn.build()).whenComplete((answer, failure) -> {
             if (failure != null) {
                 // The change of the password may overtake a write.
                 boolean isOutdated = String.valueOf(failure.getMessage()).contains("revision of auth store is old");
@@ -93,7 +93,7 @@ final class WatchScenario {
             keys.forEach(key -> changes.add(new Change(revision, type, key)));
             if (left == leftAtCompaction) {
                 compacted = revision;
-                var unusedCompaction = scenario.store().compact(Etcd.compact(revision));
+                var _ = scenario.store().compact(Etcd.compact(revision));
             }
             scenario.within(WRITING.multipliedBy(2).dividedBy(WRITES), () -> write(left - 1, leftAtCompaction));
         });
@@ -131,13 +131,13 @@ final class WatchScenario {
 
         void begin() {
             KvClient client = scenario.client(script, Set.of(WatchGrpc.getWatchMethod()), callFaults -> {});
-            var unused = client.watchAsync(watch).whenComplete((watcher, failure) -> {
+            var _ = client.watchAsync(watch).whenComplete((watcher, failure) -> {
                 end = failure;
                 if (failure == null) {
                     first = first == 0 ? scenario.revision() + 1 : first;
                     take(watcher);
                     scenario.within(WRITING, () -> {
-                        var unusedProgress = watcher.progressAsync().thenAccept(revision -> progress = revision);
+                        var _ = watcher.progressAsync().thenAccept(revision -> progress = revision);
                     });
                 }
             });
@@ -152,7 +152,7 @@ final class WatchScenario {
             if (scenario.random().nextInt(8) == 0) { // a cancelled wait must lose nothing
                 scenario.within(pause, () -> next.cancel(false));
             }
-            var unused = next.whenComplete((events, failure) -> {
+            var _ = next.whenComplete((events, failure) -> {
                 if (failure == null) {
                     events.events()
                             .forEach(event -> delivered.add(new Change(

@@ -105,7 +105,7 @@ final class BlindMistakes {
                     1,
                     ofServer(
                             "lease.Renewals",
-                            "answer = waiting.computeIfAbsent(new Renewal(caller, id), unused -> new CompletableFuture<>());",
+                            "answer = waiting.computeIfAbsent(new Renewal(caller, id), _ -> new CompletableFuture<>());",
                             "answer = new CompletableFuture<>();\n            waiting.put(new Renewal(caller, id), answer);")),
             // A member that lags or is cut off answers LeaseTimeToLive at once: with -1 for a lease whose grant was
             // acknowledged, or with time left and keys for one whose revocation was acknowledged.

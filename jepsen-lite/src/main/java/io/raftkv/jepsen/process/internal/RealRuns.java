@@ -167,7 +167,7 @@ public final class RealRuns {
         spent = isExtra ? spent : spent.plus(length);
         runner = null;
         if (hasEnded) {
-            var unused = Thread.interrupted(); // the interrupt of end() concerns only the run
+            var _ = Thread.interrupted(); // the interrupt of end() concerns only the run
         }
     }
 }

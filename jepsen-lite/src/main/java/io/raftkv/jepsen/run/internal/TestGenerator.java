@@ -91,7 +91,7 @@ public record TestGenerator(
             Nemeses.parse(nemesis);
         }
         if (workload != null && nemesis != null) {
-            var unused = TestSpec.of(workload, nemesis, 1);
+            var _ = TestSpec.of(workload, nemesis, 1);
         }
     }
 

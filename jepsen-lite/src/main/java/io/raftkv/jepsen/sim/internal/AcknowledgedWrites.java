@@ -38,7 +38,7 @@ final class AcknowledgedWrites {
     /** Follows a write that has just arrived at a server. {@code invoked} is its time in the history. */
     void follow(Raft server, int process, long invoked, CompletableFuture<?> answer) {
         long before = server.log().commitIndex();
-        var unused = answer.thenRun(() -> writes.add(new Write(
+        var _ = answer.thenRun(() -> writes.add(new Write(
                 new Invocation(process, invoked),
                 server.self(),
                 before,

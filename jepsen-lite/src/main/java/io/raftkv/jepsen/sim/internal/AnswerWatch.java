@@ -106,7 +106,7 @@ final class AnswerWatch {
         if (!asked.isRead) {
             acknowledged.follow(server.raft(), process, invoked, answer);
         }
-        var unused = answer.whenComplete((value, failure) -> {
+        var _ = answer.whenComplete((value, failure) -> {
             if (waiting.operations.getFirst().equals(asked)) {
                 waiting.oldestSince = simulation.now();
             }

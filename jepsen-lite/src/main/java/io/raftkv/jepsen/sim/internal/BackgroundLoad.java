@@ -95,7 +95,7 @@ final class BackgroundLoad {
 
         private void ask(ReplicatedStore store) {
             CompletableFuture<?> answer = random.nextBoolean() ? store.range(READ) : store.deleteRange(DELETE);
-            var unused = answer.whenComplete((value, failure) ->
+            var _ = answer.whenComplete((value, failure) ->
                     wasRefused |= failure != null && RaftNode.causeOf(failure) instanceof RaftException.Overloaded);
         }
     }

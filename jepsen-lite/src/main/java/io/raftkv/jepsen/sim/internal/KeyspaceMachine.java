@@ -82,7 +82,7 @@ final class KeyspaceMachine implements LocalReplicas {
             cluster.stop(id, cause);
             return null;
         });
-        var unused = ControlPlane.start(environment, first, this, settings);
+        var _ = ControlPlane.start(environment, first, this, settings);
     }
 
     private Disk disk() {

@@ -91,7 +91,7 @@ final class KeyspaceOperator {
     private void addLearner(long id) {
         servers.cluster().add(id);
         var change = MembershipChange.of(new MembershipChange.Step.AddLearner(id, SimulatedCluster.addressOf(id)));
-        var unused = request(machine ->
+        var _ = request(machine ->
                 servers.members().filter(members -> members.contains(id)).isPresent()
                         ? CompletableFuture.completedFuture(id)
                         : servers.cluster().node(machine).changeMembers(change));
@@ -149,7 +149,7 @@ final class KeyspaceOperator {
                             .setTo(Long.toHexString(free.isEmpty() ? machine : free.get(refusals % free.size())))
                             .build());
         };
-        var unused = request(call, isDone -> {
+        var _ = request(call, isDone -> {
             hasBegunToMove.set(isDone);
             if (!isDone && refusals + 1 < MOVE_ATTEMPTS) {
                 simulation.schedule(PAUSE_NANOS, () -> {
@@ -191,7 +191,7 @@ final class KeyspaceOperator {
 
     private BooleanSupplier request(LongFunction<CompletableFuture<?>> call, Consumer<Boolean> whenEnded) {
         var request = new Request(call, new CompletableFuture<>());
-        var unused = request.outcome().thenAccept(whenEnded);
+        var _ = request.outcome().thenAccept(whenEnded);
         requests.add(request);
         simulation.schedule(0, this::ask);
         return () -> request.outcome().getNow(false);

@@ -199,7 +199,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
 
     /** Waits until all groups rest at the same time, and are still as they should be. */
     private Optional<Flaw> neverAtRest() {
-        var unused = await.test(() -> restless().isEmpty() && flaw().isEmpty());
+        var _ = await.test(() -> restless().isEmpty() && flaw().isEmpty());
         String text = " got no request for " + SimulationProbe.LIMIT.toSeconds() + " s, and did not quiesce";
         return flaw().or(() -> restless().map(keyspace -> new Flaw("no rest", nameOf(keyspace) + text)));
     }
@@ -248,7 +248,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
     /** Waits until a condition has held for each keyspace, and names one for which it did not. */
     private Optional<String> firstThatNever(List<Keyspace> keyspaces, Predicate<Keyspace> condition) {
         var waiting = new ArrayList<>(keyspaces);
-        var unused = await.test(() -> {
+        var _ = await.test(() -> {
             waiting.removeIf(then -> {
                 Keyspace now = servers.catalog().keyspace(then.group());
                 return now == null || condition.test(now);

@@ -222,7 +222,7 @@ final class OwnServers<R> implements Servers<Command<R>> {
         Runnable loss =
                 () -> outcome.completeExceptionally(new RaftException.OutcomeUnknown("no answer from S" + server));
         simulation.schedule(ATTEMPT_TIMEOUT.toNanos(), loss);
-        var unused = cluster.node(server).propose(payload.duplicate()).whenComplete((result, failure) -> {
+        var _ = cluster.node(server).propose(payload.duplicate()).whenComplete((result, failure) -> {
             if (isLost) {
                 loss.run();
             } else if (failure == null) {

@@ -89,7 +89,7 @@ final class ServiceFaults {
         for (long leader : servers.cluster().leaders()) {
             for (AlarmMember alarm : servers.alarmsOf(leader)) {
                 if (alarm.equals(ALARM) ? !isAlarmWanted : isHealed) {
-                    var unused = change(leader, AlarmAction.DEACTIVATE, alarm);
+                    var _ = change(leader, AlarmAction.DEACTIVATE, alarm);
                 }
             }
         }

@@ -96,7 +96,7 @@ final class SimulatedClient<A extends Invocation> {
             A operation = generator.next(choices, client);
             int place = choosePlace();
             if (!process.waits() && isWanted.test(new Operations.Start(simulation.now(), client))) {
-                var unused = begin(operation, place);
+                var _ = begin(operation, place);
             }
             keepAsking(endNanos, rate, isWanted);
         });
@@ -120,7 +120,7 @@ final class SimulatedClient<A extends Invocation> {
         };
         return () -> {
             if (!progress.succeeded && !process.waits()) {
-                var unused = begin(operation, choosePlace()).thenRun(() -> progress.succeeded = true);
+                var _ = begin(operation, choosePlace()).thenRun(() -> progress.succeeded = true);
             }
             return progress.succeeded;
         };
@@ -143,7 +143,7 @@ final class SimulatedClient<A extends Invocation> {
             } else {
                 answer = CompletableFuture.failedFuture(new NotDoneException("S" + server + " is not running"));
             }
-            var unused = answer.whenComplete(
+            var _ = answer.whenComplete(
                     (value, failure) -> carry(Way.ANSWERS, () -> finish(operation, outcome, value, failure)));
         });
         simulation.schedule(settings.timeout().toNanos(), () -> {

@@ -204,8 +204,7 @@ final class SimulatedHooks<R> {
 
         private <T> T await(CompletableFuture<T> answer) throws InterruptedException {
             awaited = answer;
-            var unused =
-                    answer.whenComplete((result, failure) -> simulation.schedule(WAKE_UP_NANOS, this::resumeIfDue));
+            var _ = answer.whenComplete((result, failure) -> simulation.schedule(WAKE_UP_NANOS, this::resumeIfDue));
             coroutine.suspend();
             requireLeading();
             if (answer.isCompletedExceptionally() && answer.exceptionNow() instanceof RuntimeException cause) {
@@ -259,7 +258,7 @@ final class SimulatedHooks<R> {
             var passed = new CompletableFuture<Boolean>();
             simulation.schedule(
                     Math.min(TimeUnit.NANOSECONDS.convert(time), Long.MAX_VALUE / 2), () -> passed.complete(true));
-            var unused = await(passed);
+            var _ = await(passed);
             if (++sleepsOfRun > 1) {
                 working.add(job);
             }

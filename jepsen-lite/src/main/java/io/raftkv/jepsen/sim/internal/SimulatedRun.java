@@ -472,7 +472,7 @@ public final class SimulatedRun<A extends Invocation> {
 
     /** After {@link #recover}, checks that the servers have answered in time and have ended every operation. */
     public Verdict answered() {
-        var unused = recovery.await(answers::isSettled); // the verdict names what has not ended
+        var _ = recovery.await(answers::isSettled); // the verdict names what has not ended
         return answers.verdict(history());
     }
 

@@ -160,7 +160,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                 0,
                 () -> { // the node is running by then
                     if (isAlive(server, store)) {
-                        var unused = machineOf(server);
+                        var _ = machineOf(server);
                     }
                 });
         return stateMachine;
@@ -424,7 +424,7 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public void addLoyalClients(int requestsPerSecond) {
-        var unused = load.come(requestsPerSecond, true);
+        var _ = load.come(requestsPerSecond, true);
     }
 
     @Override

@@ -342,8 +342,7 @@ final class SimulationProbe implements RecoveryProbe {
             private Duration took = BETWEEN_REQUESTS;
         };
         if (cluster().isRunning(member)) {
-            var unused =
-                    servers.probe(member).thenRun(() -> progress.took = Duration.ofNanos(simulation.now() - begun));
+            var _ = servers.probe(member).thenRun(() -> progress.took = Duration.ofNanos(simulation.now() - begun));
         }
         simulation.runFor(BETWEEN_REQUESTS);
         return progress.took;
@@ -406,7 +405,7 @@ final class SimulationProbe implements RecoveryProbe {
      * the final reads, so one member can apply it earlier than another.
      */
     Verdict sameState() {
-        var unused = await(this::membersAgree); // if they never agree, what they have is compared all the same
+        var _ = await(this::membersAgree); // if they never agree, what they have is compared all the same
         if (cluster().leaders().size() != 1) {
             return new Verdict.Unknown("there is no leader, so the members are unknown");
         }

@@ -54,9 +54,9 @@ public final class TracedMessages {
                 case Trace.Event.Note(long time, String text) -> messages.rows.add(note(time, text));
                 case Trace.Event.Ended(long time, long server, String how) ->
                     messages.rows.add(note(time, "S" + server + " " + how));
-                case Trace.Event.Broken ignored -> {}
-                case Trace.Event.Started ignored -> {}
-                case Trace.Event.Stepped ignored -> {}
+                case Trace.Event.Broken _ -> {}
+                case Trace.Event.Started _ -> {}
+                case Trace.Event.Stepped _ -> {}
             }
         }
         return List.copyOf(messages.rows);

@@ -32,7 +32,7 @@ public final class DeposedLeaders {
     }
 
     private static void ask(Simulation simulation, RaftNode<?> deposed, long latest) {
-        var unused = deposed.read().thenRun(() -> {
+        var _ = deposed.read().thenRun(() -> {
             long term = deposed.raft().currentTerm();
             if (term < latest) {
                 simulation.schedule(0, () -> {

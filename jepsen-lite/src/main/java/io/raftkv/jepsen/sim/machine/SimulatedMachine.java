@@ -132,7 +132,7 @@ public final class SimulatedMachine {
     }
 
     private void updateDiversions(Routes routes) {
-        var unused = process.after(Diversions.INTERVAL).thenRun(() -> {
+        var _ = process.after(Diversions.INTERVAL).thenRun(() -> {
             process.execute(routes::updateDiversions); // as an event of its own, so that an exception ends the run
             updateDiversions(routes);
         });
@@ -191,7 +191,7 @@ public final class SimulatedMachine {
             return;
         }
         var moment = process.after(NEXT_WRITE);
-        var unused = moment.thenRun(read);
+        var _ = moment.thenRun(read);
         interleaved
                 .computeIfAbsent(steps + process.random().nextInt(STEPS_OF_A_WRITE), step -> new ArrayList<>())
                 .add(moment);

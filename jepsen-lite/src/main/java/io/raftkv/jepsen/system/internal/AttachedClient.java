@@ -210,7 +210,7 @@ final class AttachedClient implements AutoCloseable {
                             }),
                             task -> Thread.ofPlatform().daemon().start(task));
             connection = null;
-            var unused = attempt(() -> closed.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
+            var _ = attempt(() -> closed.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 

@@ -47,8 +47,8 @@ final class MajorityMonitor {
         var threads = Executors.newScheduledThreadPool(
                 2, Thread.ofPlatform().name("majority").daemon().factory());
         run.temp().atEnd(threads::shutdownNow);
-        var unusedSamples = threads.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
-        var unusedProbes = threads.scheduleWithFixedDelay(
+        var _ = threads.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = threads.scheduleWithFixedDelay(
                 () -> servers.table().active().stream()
                         .filter(id -> !servers.wasReady(id))
                         .forEach(servers::whyNotReady),

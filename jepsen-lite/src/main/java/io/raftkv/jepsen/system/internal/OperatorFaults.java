@@ -218,7 +218,7 @@ final class OperatorFaults {
             repairs.add(() -> require(end));
         } else {
             run.progress().accept(refusal);
-            var unused = end.get(); // in case a part of the fault is in force
+            var _ = end.get(); // in case a part of the fault is in force
         }
         repairs.add(() -> underCustomFault.remove(id));
         return refusal.isEmpty();

@@ -249,7 +249,7 @@ final class SystemProbe extends RealProbe {
 
     @Override
     public void retry(String kind, String server) {
-        var unused = servesAgain(kind, server);
+        var _ = servesAgain(kind, server);
     }
 
     @Override

@@ -223,7 +223,7 @@ public record GrpcStore(
     @Override
     public CompletableFuture<LockResponse> lock(LockRequest request) {
         var call = api.open(LockGrpc.getLockMethod(), request);
-        var unused = api.after(lockTimeout).thenRun(call::cancel);
+        var _ = api.after(lockTimeout).thenRun(call::cancel);
         return explained(call.first());
     }
 

@@ -92,6 +92,6 @@ final class GrpcWatch implements ClientResponseObserver<WatchRequest, WatchRespo
     }
 
     private void after(Duration time, Runnable action) {
-        var unused = rpc.after(time).thenRun(action);
+        var _ = rpc.after(time).thenRun(action);
     }
 }

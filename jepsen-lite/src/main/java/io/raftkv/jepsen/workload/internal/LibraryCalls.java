@@ -44,7 +44,7 @@ public final class LibraryCalls {
         var over = timer.after(time);
         return client.watchAsync(watch)
                 .thenCompose(watcher -> {
-                    var unused = over.thenRun(watcher::close);
+                    var _ = over.thenRun(watcher::close);
                     // A pause must not outlast the watch, or the wait would count against the server.
                     return read(watcher, () -> CompletableFuture.anyOf(timer.after(pause), over), told);
                 })
@@ -65,7 +65,7 @@ public final class LibraryCalls {
     /** Only fails. Asks for the progress each time, because that also moves the revision at which the watch continues. */
     private static CompletableFuture<Void> read(
             Watcher watcher, Supplier<CompletableFuture<?>> pause, List<List<Object>> told) {
-        var unused = watcher.progressAsync();
+        var _ = watcher.progressAsync();
         return watcher.nextAsync()
                 .thenCompose(changes -> {
                     for (WatchEvent event : changes.events()) {

@@ -55,7 +55,7 @@ class AnswerWatchTest {
 
         long term = cluster.node(1).term();
         long leader = cluster.leaders().getFirst();
-        var unused = cluster.node(leader).transferLeadership(leader % 3 + 1);
+        var _ = cluster.node(leader).transferLeadership(leader % 3 + 1);
         simulation.runUntil(() -> cluster.node(1).term() > term, LONG);
         if (succeeds) {
             answer.complete(null);

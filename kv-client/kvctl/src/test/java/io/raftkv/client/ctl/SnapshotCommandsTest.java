@@ -84,7 +84,7 @@ class SnapshotCommandsTest {
         var file = directory.resolve("snapshot");
         var begun = Files.writeString(directory.resolve("snapshot.part"), "begun");
         try (var server = FakeServer.that(Behaviour.ANSWERS);
-                var unused = LockFile.of(directory.resolve("snapshot.part.lock"))) {
+                var _ = LockFile.of(directory.resolve("snapshot.part.lock"))) {
             assertThat(run("--endpoints=" + server.endpoint(), "snapshot", "save", "--all-keyspaces=" + isOfAll, file))
                     .isEqualTo(1);
         }

@@ -217,7 +217,7 @@ final class LiveCommands {
             return execute(words);
         }
         if (words.contains("leader") || words.contains("follower")) {
-            var unused = awaitLeader();
+            var _ = awaitLeader();
         }
         if (!Set.of("restart", "rebuild").contains(verb)) {
             return execute(words);
@@ -226,7 +226,7 @@ final class LiveCommands {
         var named = new ArrayList<>(words);
         named.set(1, server.name());
         String result = execute(named);
-        var unused = cluster.await(
+        var _ = cluster.await(
                 server.name() + " does not answer", statuses -> Optional.ofNullable(statuses.get(server)));
         return result;
     }

@@ -95,7 +95,7 @@ final class LocalClients implements AutoCloseable {
     void refreshKeys(LocalMember server) {
         if (asked.add(server)) {
             var first = Get.of(KeyRange.all()).limit(MAX_KEYS).consistency(Get.Consistency.SERIALIZABLE);
-            var unused = at(server).getAsync(first).whenComplete((result, failure) -> {
+            var _ = at(server).getAsync(first).whenComplete((result, failure) -> {
                 keys.put(server.name(), failure == null ? keysOf(result) : new Keys(List.of(), 0, reason(failure)));
                 asked.remove(server);
             });

@@ -85,10 +85,9 @@ final class Supervisor implements AutoCloseable {
         commands = new LiveCommands(cluster, network, slowMotion, clients, trace, out);
         page = new PageServer(html, trace, this::execute);
         new SupervisorFile(LocalProcess.of(ProcessHandle.current()), page.address()).write(directory);
-        var unusedPolls = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        var unusedClocks =
-                timer.scheduleWithFixedDelay(slowMotion::updateClocks, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
-        var unusedKeys = timer.scheduleWithFixedDelay(this::showPresent, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(slowMotion::updateClocks, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::showPresent, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Variables and not flags, so that the user's own variables can take precedence. */

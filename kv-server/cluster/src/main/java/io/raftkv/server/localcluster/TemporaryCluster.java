@@ -170,7 +170,7 @@ final class TemporaryCluster {
         ProcessHandle.current().parent().ifPresent(parent -> {
             // A command may be waiting. An exit never returns, so it must not take the common pool, which cleanUp
             // needs.
-            var unused = parent.onExit()
+            var _ = parent.onExit()
                     .thenRun(() -> Thread.ofPlatform().name("exit").start(() -> System.exit(FAILED)));
         });
     }

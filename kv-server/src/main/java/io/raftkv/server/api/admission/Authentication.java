@@ -101,7 +101,7 @@ public final class Authentication implements ServerInterceptor {
             return begin(arrived);
         }
         var held = new HeldCall<>(call, () -> begin(arrived));
-        var unused = firstEntry
+        var _ = firstEntry
                 .ensure()
                 .thenCompose(copied -> replicated.linearize())
                 .whenComplete((index, failure) -> {

@@ -34,7 +34,7 @@ public final class Responses {
 
     /** Sends {@code outcome} when it is available, after converting it with {@code complete}. */
     public static <T, A> void send(CompletableFuture<T> outcome, Function<T, A> complete, StreamObserver<A> observer) {
-        var unused = outcome.whenComplete((response, failure) -> {
+        var _ = outcome.whenComplete((response, failure) -> {
             if (failure != null) {
                 observer.onError(statusOf(RaftNode.causeOf(failure)).asRuntimeException());
                 return;
@@ -84,21 +84,20 @@ public final class Responses {
 
     private static Status statusOf(RaftException failure) {
         return switch (failure) {
-            case RaftException.NoLeader ignored -> Status.UNAVAILABLE.withDescription("etcdserver: no leader");
-            case RaftException.OutcomeUnknown ignored ->
+            case RaftException.NoLeader _ -> Status.UNAVAILABLE.withDescription("etcdserver: no leader");
+            case RaftException.OutcomeUnknown _ ->
                 Status.UNAVAILABLE.withDescription(
                         "etcdserver: request timed out, possibly due to previous leader failure");
-            case RaftException.TimedOut ignored ->
+            case RaftException.TimedOut _ ->
                 Status.UNAVAILABLE.withDescription(
                         "etcdserver: request timed out, waiting for the applied index took too long");
-            case RaftException.Overloaded ignored ->
+            case RaftException.Overloaded _ ->
                 Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
-            case RaftException.DiskFull ignored ->
+            case RaftException.DiskFull _ ->
                 Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
             case RaftException.ChangeRefused refused -> statusOf(refused.refusal());
-            case RaftException.TransferFailed ignored ->
-                Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
-            case RaftException.Stopped ignored -> Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
+            case RaftException.TransferFailed _ -> Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
+            case RaftException.Stopped _ -> Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
         };
     }
 

@@ -61,7 +61,7 @@ public final class ChargedConnection extends ChannelDuplexHandler {
         var loop = channel.eventLoop();
         try {
             loop.execute(() -> {
-                var unused = loop.schedule(task, ROUND_TRIP.toNanos(), TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(task, ROUND_TRIP.toNanos(), TimeUnit.NANOSECONDS);
             });
         } catch (RejectedExecutionException stopped) {
             // The connection is closed.
@@ -72,14 +72,14 @@ public final class ChargedConnection extends ChannelDuplexHandler {
     private static void disconnect(Channel channel) {
         var first = channel.pipeline().context(ChargedConnection.class);
         if (first != null) {
-            var unused = first.close();
+            var _ = first.close();
         }
     }
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         unflushedBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     @Override

@@ -209,7 +209,7 @@ public final class RequestGate {
                 pass(reservation.join());
             } else {
                 isPaused = true;
-                var unused = reservation.thenAccept(isGranted -> onThread(() -> {
+                var _ = reservation.thenAccept(isGranted -> onThread(() -> {
                     isPaused = false;
                     pass(isGranted);
                     admit();

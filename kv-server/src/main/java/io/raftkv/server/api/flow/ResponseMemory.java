@@ -125,7 +125,7 @@ public final class ResponseMemory {
             return true;
         }
         isWaiting = true;
-        var unused = reservation.thenAccept(isGranted -> wake(isGranted ? missing : 0));
+        var _ = reservation.thenAccept(isGranted -> wake(isGranted ? missing : 0));
         return false;
     }
 
@@ -134,7 +134,7 @@ public final class ResponseMemory {
             isWaiting = false;
             reserved += granted;
         }
-        var unused = charge.after(UNUSED, this::releaseReserved);
+        var _ = charge.after(UNUSED, this::releaseReserved);
         onReserved.run();
     }
 

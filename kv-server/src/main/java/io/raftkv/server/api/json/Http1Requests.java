@@ -93,9 +93,9 @@ final class Http1Requests extends ChannelDuplexHandler {
         endExchange();
         isAnswering = false;
         if (closing != null) {
-            var unused = context.close(closing);
+            var _ = context.close(closing);
         } else if (!keepAlive) {
-            var unused = context.close();
+            var _ = context.close();
         } else if (context.channel().isActive()) {
             context.channel().config().setAutoRead(true);
             if (context.pipeline().get(ReadTimeoutHandler.class) == null) {
@@ -118,7 +118,7 @@ final class Http1Requests extends ChannelDuplexHandler {
         if (isAnswering && context.channel().isActive()) {
             closing = promise;
         } else {
-            var unused = context.close(promise);
+            var _ = context.close(promise);
         }
     }
 
@@ -131,7 +131,7 @@ final class Http1Requests extends ChannelDuplexHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("HTTP connection failed remote={}", context.channel().remoteAddress(), cause);
-        var unused = context.close();
+        var _ = context.close();
     }
 
     private final class Writer implements ResponseWriter {
@@ -163,7 +163,7 @@ final class Http1Requests extends ChannelDuplexHandler {
                 }
             }
             HttpUtil.setKeepAlive(head, keepAlive);
-            var unused = context.write(head, context.voidPromise());
+            var _ = context.write(head, context.voidPromise());
         }
 
         @Override
@@ -185,7 +185,7 @@ final class Http1Requests extends ChannelDuplexHandler {
             if (isReading && expectsContinue && !isAnswering) {
                 expectsContinue = false;
                 var proceed = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE);
-                var unused = context.writeAndFlush(proceed, context.voidPromise());
+                var _ = context.writeAndFlush(proceed, context.voidPromise());
             }
         }
     }

@@ -145,7 +145,7 @@ final class HttpExchange implements ServerStreams.Request {
             proceed(reservation.join());
         } else if (queue(body.readableBytes())) {
             writer.setReading(isComplete); // a complete request must notice if its client disconnects
-            var unused = reservation.thenAcceptAsync(this::proceed, connection.eventLoop());
+            var _ = reservation.thenAcceptAsync(this::proceed, connection.eventLoop());
         }
     }
 
@@ -172,7 +172,7 @@ final class HttpExchange implements ServerStreams.Request {
         charge.release(grantedBytes - (long) RequestGate.WEIGHT * body.readableBytes());
         finishRequest();
         if (methods == null) {
-            var unused = HttpConnection.answer(api.pages(), request, connection)
+            var _ = HttpConnection.answer(api.pages(), request, connection)
                     .thenAcceptAsync(this::send, connection.eventLoop());
             return;
         }

@@ -157,7 +157,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
         } else if (single == null) {
             answer.end(this::complete);
         } else if (sizeOf(single) > LARGE_BYTES) {
-            var unused = CompletableFuture.runAsync(() -> sendAll(single)).exceptionally(fault -> {
+            var _ = CompletableFuture.runAsync(() -> sendAll(single)).exceptionally(fault -> {
                 answer.fail(Status.INTERNAL.withDescription("etcdserver: " + fault), this::complete);
                 return null;
             });

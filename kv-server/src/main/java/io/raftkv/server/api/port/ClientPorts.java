@@ -110,7 +110,7 @@ public final class ClientPorts implements AutoCloseable {
             throw new StartRefusedException(String.valueOf(wrong.getMessage()), wrong);
         }
         if (config.clientSecurity() instanceof ClientSecurity.Tls) { // a generated certificate would be written
-            var unused = ClientTls.contextOf(config, ClientTls.Versions.BOTH);
+            var _ = ClientTls.contextOf(config, ClientTls.Versions.BOTH);
         }
         config.client().listen().forEach(url -> check(url, CLIENT_FLAG));
         config.keyspaces().urls().forEach(url -> check(url, KEYSPACE_FLAG));

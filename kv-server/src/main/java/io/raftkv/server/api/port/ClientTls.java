@@ -73,7 +73,7 @@ final class ClientTls {
     static Optional<SslContext> contextOf(ServerConfig config, Versions versions) {
         try {
             return switch (config.clientSecurity()) {
-                case ClientSecurity.Plaintext ignored -> Optional.empty();
+                case ClientSecurity.Plaintext _ -> Optional.empty();
                 case ClientSecurity.Tls tls -> Optional.of(renewed(tls, versions));
                 case ClientSecurity.Generated generated -> Optional.of(renewed(generate(generated, config), versions));
             };

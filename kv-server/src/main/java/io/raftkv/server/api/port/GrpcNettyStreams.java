@@ -165,7 +165,7 @@ final class GrpcNettyStreams implements ServerStreams {
         @Override
         public void sendHeaders(Http2Headers headers) {
             if (!hasEnded) {
-                var unused = grpc.encoder().writeHeaders(context, stream.id(), headers, 0, false, context.newPromise());
+                var _ = grpc.encoder().writeHeaders(context, stream.id(), headers, 0, false, context.newPromise());
             }
         }
 
@@ -184,7 +184,7 @@ final class GrpcNettyStreams implements ServerStreams {
                         if (isLast
                                 && stream.state()
                                         .remoteSideOpen()) { // tells a client that still sends to stop (RFC 9113, 8.1)
-                            var unused = grpc.resetStream(
+                            var _ = grpc.resetStream(
                                     context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
                             context.flush();
                         }

@@ -33,7 +33,7 @@ final class PingAnswers extends ChannelOutboundHandlerAdapter {
         } else {
             isMoreWaiting = true;
         }
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     private static boolean isPingAnswer(ByteBuf frame) {
@@ -49,7 +49,7 @@ final class PingAnswers extends ChannelOutboundHandlerAdapter {
             flushAll(context);
         } else if (!isFlushDue) {
             isFlushDue = true;
-            var unused = context.executor()
+            var _ = context.executor()
                     .schedule(
                             () -> {
                                 isFlushDue = false;

@@ -113,14 +113,14 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             if (!limit.accepts(context.channel())) {
-                var unused = context.close();
+                var _ = context.close();
                 return;
             }
             if (tls != null) {
                 tls.addBefore(context);
             }
             Runnable close = () -> {
-                var unused = context.close();
+                var _ = context.close();
             };
             timeout = context.executor().schedule(close, SILENCE_SECONDS, TimeUnit.SECONDS);
         }
@@ -153,7 +153,7 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
         /** The connection was reset, or its TLS handshake failed, which {@link SecuredChannels} logs. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 

@@ -106,7 +106,7 @@ public final class WaitingPorts implements AutoCloseable {
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
             if (request.decoderResult().isFailure() || request.protocolVersion().majorVersion() != 1) {
-                var unused = context.close();
+                var _ = context.close();
                 return;
             }
             boolean isAlive = LIVENESS.matcher(request.uri()).matches();
@@ -124,7 +124,7 @@ public final class WaitingPorts implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

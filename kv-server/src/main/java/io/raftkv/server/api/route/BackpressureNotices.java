@@ -43,7 +43,7 @@ final class BackpressureNotices {
     private synchronized void sendLater() {
         if (!isDue && !waits.isEmpty()) {
             isDue = true;
-            var unused = timer.apply(INTERVAL).thenRun(this::send);
+            var _ = timer.apply(INTERVAL).thenRun(this::send);
         }
     }
 
@@ -61,7 +61,7 @@ final class BackpressureNotices {
             sendLater();
         }
         byMachine.forEach((machine, clients) -> {
-            var unused = ForwardingGrpc.newFutureStub(machine)
+            var _ = ForwardingGrpc.newFutureStub(machine)
                     .withDeadlineAfter(INTERVAL.multipliedBy(5))
                     .excuse(ExcuseRequest.newBuilder().addAllClients(clients).build());
         });

@@ -209,7 +209,7 @@ public final class Diversions {
             // too.
             if (!firstProbes.isDone() && replica.readDelay() == ReadDelay.ENDLESS) {
                 var held = new HeldCall<>(call, () -> divert(call, headers, here, limits));
-                var unused = firstProbes.thenRun(held::begin);
+                var _ = firstProbes.thenRun(held::begin);
                 return held;
             }
             List<String> targets = targets();
@@ -274,8 +274,7 @@ public final class Diversions {
             List<String> urls = replica.isMember() ? table.otherReplicasOf(replica.clusterId()) : List.of();
             if (isProbing.compareAndSet(false, true)) {
                 probeNanos.keySet().retainAll(urls);
-                var unused = CompletableFuture.allOf(
-                                urls.stream().map(this::probe).toArray(CompletableFuture<?>[]::new))
+                var _ = CompletableFuture.allOf(urls.stream().map(this::probe).toArray(CompletableFuture<?>[]::new))
                         .thenRun(() -> {
                             isProbing.set(false);
                             firstProbes.complete(false);

@@ -178,7 +178,7 @@ public final class Forwarder implements AutoCloseable {
         var call =
                 linkTo(url).channel().newCall(ForwardingGrpc.getPageMethod(), CallOptions.DEFAULT.withWaitForReady());
         ClientCalls.asyncUnaryCall(call, request.build(), receiverOf(page, page::completeExceptionally));
-        var unused = timer.apply(within).thenRun(() -> call.cancel("no answer in time", null));
+        var _ = timer.apply(within).thenRun(() -> call.cancel("no answer in time", null));
         return page.handle((answer, failure) -> failure == null && answer.status() == HttpURLConnection.HTTP_OK);
     }
 
@@ -202,7 +202,7 @@ public final class Forwarder implements AutoCloseable {
             int window = windowFor(url);
             if (Math.max(window, link.windowBytes()) / Math.min(window, link.windowBytes()) >= WINDOW_TOLERANCE
                     && retire(url, link)) {
-                var unused = linkTo(url);
+                var _ = linkTo(url);
             }
         });
         all.forEach(Link::check);
@@ -326,7 +326,7 @@ public final class Forwarder implements AutoCloseable {
             }
             long pause = pauseMillis;
             pauseMillis = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
-            var unused = timer.apply(Duration.ofMillis(pause)).thenRun(() -> {
+            var _ = timer.apply(Duration.ofMillis(pause)).thenRun(() -> {
                 untried.addAll(urls.get());
                 next(attempt, giveUp);
             });

@@ -52,7 +52,7 @@ public final class ReadDelay {
         isReading = true;
         begun = clock.getAsLong();
         long term = node.term();
-        var unused = node.read().whenComplete((index, failure) -> finish(term, failure == null));
+        var _ = node.read().whenComplete((index, failure) -> finish(term, failure == null));
     }
 
     /** A read that has waited for an election says nothing about this replica, and one that was refused does not acquit it. */

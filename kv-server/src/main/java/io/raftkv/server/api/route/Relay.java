@@ -313,8 +313,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
                     passed = whenMemoryIsFree(message.size(), message.size(), () -> pass(message));
                 } else if (signal.getResponseBytes() != 0) {
                     isExpected = true;
-                    var unused =
-                            whenMemoryIsFree(Integer.toUnsignedLong(signal.getResponseBytes()), 0, Relay.this::resume);
+                    var _ = whenMemoryIsFree(Integer.toUnsignedLong(signal.getResponseBytes()), 0, Relay.this::resume);
                 } else {
                     owedRequests += signal.getRequests();
                     askClient();
@@ -370,7 +369,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
                 replica = null;
                 lastResponse = passed;
             }
-            var unused = lastResponse.thenRun(() -> finish(status, trailers.get(ForwardingService.VERDICT)));
+            var _ = lastResponse.thenRun(() -> finish(status, trailers.get(ForwardingService.VERDICT)));
         }
 
         private void finish(Status status, @Nullable String verdict) {

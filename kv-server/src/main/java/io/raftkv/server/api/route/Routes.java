@@ -161,7 +161,7 @@ public final class Routes {
                 var held = new HeldCall<>(
                         waiting,
                         () -> route(selector, waiting, headers, ofFirst, /* isCaughtUp= */ isUnknown || isCaughtUp));
-                var unused = (isUnknown ? table.catchUp() : firstLook).whenComplete((done, failure) -> {
+                var _ = (isUnknown ? table.catchUp() : firstLook).whenComplete((done, failure) -> {
                     if (failure == null) {
                         held.begin();
                     } else {

@@ -118,7 +118,7 @@ public final class ServedKeyspace {
         }
         return (call, headers) -> {
             var held = new HeldCall<>(call, () -> next.startCall(call, headers));
-            var unused = read.get().whenComplete((index, failure) -> {
+            var _ = read.get().whenComplete((index, failure) -> {
                 if (failure == null || revision() >= committedRevision) {
                     held.begin();
                 } else {

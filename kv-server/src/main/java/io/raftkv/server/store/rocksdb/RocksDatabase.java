@@ -265,7 +265,7 @@ final class RocksDatabase {
      * second, by one thread. An interrupt ends it early.
      */
     void followFreeSpace() {
-        var unused = rocksPath.isBroken(); // updates the access time of a link, so cleanups of old files spare it
+        var _ = rocksPath.isBroken(); // updates the access time of a link, so cleanups of old files spare it
         try {
             merges.keepUp(() -> {
                 if (isReleased || Thread.currentThread().isInterrupted()) {

@@ -264,7 +264,7 @@ record StepwiseMerge(RocksDatabase database, ColumnFamilyHandle family, boolean 
     @SuppressWarnings("try") // the claim is only held
     private boolean run(Step step, long fileBytes, long neededBytes) {
         var names = namesOf(step.inputs());
-        try (var unused = database.budget().reserve("a merge", neededBytes);
+        try (var _ = database.budget().reserve("a merge", neededBytes);
                 var options = new CompactionOptions()
                         .setCompression(CompressionType.LZ4_COMPRESSION)
                         .setOutputFileSizeLimit(fileBytes)) {

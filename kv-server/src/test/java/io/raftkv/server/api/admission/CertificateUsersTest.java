@@ -151,7 +151,7 @@ class CertificateUsersTest {
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build();
         try {
-            var unused = KVGrpc.newBlockingStub(channel).put(PutRequest.getDefaultInstance());
+            var _ = KVGrpc.newBlockingStub(channel).put(PutRequest.getDefaultInstance());
             return seen.join();
         } finally {
             channel.shutdownNow();

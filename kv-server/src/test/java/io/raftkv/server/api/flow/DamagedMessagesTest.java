@@ -114,7 +114,7 @@ class DamagedMessagesTest implements FuzzTarget {
             var services =
                     List.of(isCharged ? ServerInterceptors.intercept(service, RequestFrames.INTERCEPTOR) : service);
             var sockets = new ServerBootstrap();
-            var unused = new GrpcServer(sockets, SETTINGS, services, null, NO_TRACERS, (accepted, http2) -> {
+            var _ = new GrpcServer(sockets, SETTINGS, services, null, NO_TRACERS, (accepted, http2) -> {
                 if (isCharged) {
                     var account = budget.open("client", Duration.ZERO, () -> {});
                     ((ServerStreams) http2)

@@ -144,7 +144,7 @@ class CallLimitTest {
     }
 
     private void read() {
-        var unused = KVGrpc.newBlockingStub(channel).range(RangeRequest.getDefaultInstance());
+        var _ = KVGrpc.newBlockingStub(channel).range(RangeRequest.getDefaultInstance());
     }
 
     private void startPuts(int number) {
@@ -203,7 +203,7 @@ class CallLimitTest {
                 .usePlaintext()
                 .build();
         await().ignoreExceptions().until(() -> {
-            var unused = KVGrpc.newBlockingStub(other).range(RangeRequest.getDefaultInstance());
+            var _ = KVGrpc.newBlockingStub(other).range(RangeRequest.getDefaultInstance());
             return true;
         });
         other.shutdownNow();

@@ -263,7 +263,7 @@ class ChargedCallsTest {
     void requestStaysChargedWhileItsServiceWorksOnItAlthoughItsClientHasLeft() {
         holdsPuts = true;
         var channel = connect();
-        var unused = KVGrpc.newFutureStub(channel).put(LARGE_PUT);
+        var _ = KVGrpc.newFutureStub(channel).put(LARGE_PUT);
         await().until(() -> heldPuts.size() == 1);
 
         channel.shutdownNow();
@@ -337,7 +337,7 @@ class ChargedCallsTest {
 
         holdsPuts = true;
         for (int i = 0; i < 14; i++) {
-            var unused = KVGrpc.newFutureStub(connect()).put(LARGE_PUT);
+            var _ = KVGrpc.newFutureStub(connect()).put(LARGE_PUT);
         }
 
         await().until(() -> heldPuts.size() == 14);

@@ -55,7 +55,7 @@ class ForwarderTest {
     }
 
     private void call() {
-        var unused = forwarder.serves(1, "peer", Duration.ofSeconds(1));
+        var _ = forwarder.serves(1, "peer", Duration.ofSeconds(1));
     }
 
     @Test

@@ -147,7 +147,7 @@ class ScarceSpaceTest {
             delete(store, 20, key -> true);
             disk.leave(12);
 
-            var unused = store.reclaim();
+            var _ = store.reclaim();
 
             assertThat(database.refusesWrites()).isFalse();
             assertThat(keysOf(store)).isEmpty();

@@ -40,9 +40,9 @@ public final class HandshakeFailure {
             return other + " does not accept our certificate: " + refusal.group(1);
         }
         return switch (failure) {
-            case NotSslRecordException ignored -> other + " does not use TLS";
-            case CertificateExpiredException ignored -> other + "'s certificate has expired, " + message;
-            case CertificateNotYetValidException ignored -> other + "'s certificate is not valid yet, " + message;
+            case NotSslRecordException _ -> other + " does not use TLS";
+            case CertificateExpiredException _ -> other + "'s certificate has expired, " + message;
+            case CertificateNotYetValidException _ -> other + "'s certificate is not valid yet, " + message;
             default -> message;
         };
     }

@@ -63,7 +63,7 @@ public final class Renewed<T> implements Supplier<T> {
      * @throws IllegalArgumentException if they cannot be used
      */
     public Renewed(List<Path> files, Supplier<T> reader) {
-        this(files, () -> null, ignored -> reader.get(), InstantSource.system());
+        this(files, () -> null, _ -> reader.get(), InstantSource.system());
     }
 
     /**

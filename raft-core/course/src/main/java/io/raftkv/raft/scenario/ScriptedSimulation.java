@@ -31,7 +31,7 @@ final class ScriptedSimulation extends Simulation {
 
     @Override
     public ScriptedRandom random(String name) {
-        return scriptedRandom.computeIfAbsent(name, unused -> new ScriptedRandom(super.random(name)));
+        return scriptedRandom.computeIfAbsent(name, _ -> new ScriptedRandom(super.random(name)));
     }
 
     @Override

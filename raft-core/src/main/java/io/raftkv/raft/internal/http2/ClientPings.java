@@ -66,7 +66,7 @@ final class ClientPings {
         bytesWhileHolding = 0;
         if (!isTimerSet) {
             isTimerSet = true;
-            var unused = connection.context().executor().schedule(this::onTimer, HOLD_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = connection.context().executor().schedule(this::onTimer, HOLD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -43,7 +43,7 @@ final class Frames {
         var full = buffer;
         if (full != null) {
             buffer = null;
-            var unused = context.writeAndFlush(full, context.voidPromise());
+            var _ = context.writeAndFlush(full, context.voidPromise());
         }
     }
 

@@ -354,7 +354,7 @@ abstract class GrpcConnection extends ByteToMessageDecoder {
         requireNonNull(attached).keepAlive().stop();
         List.copyOf(streams.values()).forEach(stream -> stream.breakOff(reason));
         frames().flush();
-        var unused = context().close();
+        var _ = context().close();
         onClosed(reason);
     }
 

@@ -70,7 +70,7 @@ public final class GrpcServer extends Server {
                     checkTerminated();
                 });
                 if (isShutdown) {
-                    var unused = channel.close();
+                    var _ = channel.close();
                 } else {
                     pipeline.accept(channel, new ServerConnection(settings, served));
                 }
@@ -137,7 +137,7 @@ public final class GrpcServer extends Server {
     private static void end(Channel channel, Consumer<ServerConnection> ending) {
         var connection = channel.pipeline().get(ServerConnection.class);
         if (connection == null) {
-            var unused = channel.close();
+            var _ = channel.close();
         } else {
             ending.accept(connection);
         }

@@ -136,7 +136,7 @@ final class LeanChannel implements ClientChannel {
             call.fail(reason);
         }
         if (channel != null && channel.isRegistered()) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 

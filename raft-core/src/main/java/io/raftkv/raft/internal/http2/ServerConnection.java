@@ -231,7 +231,7 @@ final class ServerConnection extends GrpcConnection implements ServerStreams {
             frames().goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, "the server stops");
             frames().ping(LAST_PING);
             flush();
-            var unused = context().executor().schedule(this::nameLastStream, LAST_PING_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = context().executor().schedule(this::nameLastStream, LAST_PING_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -54,7 +54,7 @@ public record LeaderTransfer(RaftNode<?> node, LongSupplier clock, Duration elec
     /** Starts a transfer if this server leads and another voter can take over. Does not block. */
     public void begin() {
         if (isPossible()) {
-            var unused = node.transferLeadership(0);
+            var _ = node.transferLeadership(0);
         }
     }
 

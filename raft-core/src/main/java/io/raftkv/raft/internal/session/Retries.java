@@ -73,7 +73,7 @@ public final class Retries {
 
     private <T> void attempt(Supplier<CompletableFuture<T>> attempt, CompletableFuture<T> outcome) {
         // Composed, so that an attempt that throws counts as failed.
-        var unused = CompletableFuture.completedFuture(attempt)
+        var _ = CompletableFuture.completedFuture(attempt)
                 .thenCompose(Supplier::get)
                 .whenComplete((result, wrapped) -> {
                     if (wrapped == null) {

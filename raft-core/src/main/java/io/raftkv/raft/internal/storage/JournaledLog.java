@@ -209,7 +209,7 @@ public final class JournaledLog {
             }
             if (entry.type() == EntryType.CONFIGURATION) {
                 try {
-                    var unused = Configuration.decode(entry.payload());
+                    var _ = Configuration.decode(entry.payload());
                 } catch (IllegalArgumentException e) {
                     throw new StorageException(describe(entry) + " cannot be read: " + e.getMessage(), e);
                 }

@@ -48,8 +48,7 @@ final class CallerAddressCheck extends ChannelInboundHandlerAdapter {
         var certificate = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
         var caller = ((InetSocketAddress) context.channel().remoteAddress()).getAddress();
         context.channel().config().setAutoRead(false);
-        var unused = CompletableFuture.supplyAsync(
-                        () -> fits(certificate, caller, HostLookup.SYSTEM), HostLookup.OWN_THREAD)
+        var _ = CompletableFuture.supplyAsync(() -> fits(certificate, caller, HostLookup.SYSTEM), HostLookup.OWN_THREAD)
                 .exceptionally(failure -> false)
                 .thenAcceptAsync(fits -> finish(context, fits), context.executor());
     }
@@ -94,7 +93,7 @@ final class CallerAddressCheck extends ChannelInboundHandlerAdapter {
         if (!fits) {
             onRefusal.accept("its certificate is not for the address from which it connects; add that address to the"
                     + " certificate, or set --peer-skip-client-san-verification on this server");
-            var unused = context.close();
+            var _ = context.close();
             return;
         }
         var messages = List.copyOf(held);

@@ -65,8 +65,8 @@ public final class MembershipCodec {
             case Step.AddVoter s ->
                 builder.setAddVoter(
                         RaftProto.MembershipStep.AddVoter.newBuilder().setAddress(s.address()));
-            case Step.Promote ignored -> builder.setPromote(RaftProto.MembershipStep.Promote.getDefaultInstance());
-            case Step.Remove ignored -> builder.setRemove(RaftProto.MembershipStep.Remove.getDefaultInstance());
+            case Step.Promote _ -> builder.setPromote(RaftProto.MembershipStep.Promote.getDefaultInstance());
+            case Step.Remove _ -> builder.setRemove(RaftProto.MembershipStep.Remove.getDefaultInstance());
             case Step.Move s ->
                 builder.setMove(RaftProto.MembershipStep.Move.newBuilder().setAddress(s.address()));
         };

@@ -50,7 +50,7 @@ public record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
                         .setRound(m.round())
                         .setPrevLogIndex(m.prevLogIndex())
                         .setHint(position(m.hint())));
-            case AppendEntriesResponse.Stale ignored ->
+            case AppendEntriesResponse.Stale _ ->
                 envelope.setAppendEntriesStale(RaftProto.AppendEntriesStale.getDefaultInstance());
             case ForwardedProposals m -> envelope.setForwardedProposals(forwardedProposals(m));
             case ProposalsRefused m ->
@@ -67,7 +67,7 @@ public record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
                 envelope.setForwardedReadRefused(
                         RaftProto.ForwardedReadRefused.newBuilder().setReadId(m.readId()));
             case ForwardedChange m -> envelope.setForwardedChange(MembershipCodec.encode(m));
-            case TimeoutNow ignored -> envelope.setTimeoutNow(RaftProto.TimeoutNow.getDefaultInstance());
+            case TimeoutNow _ -> envelope.setTimeoutNow(RaftProto.TimeoutNow.getDefaultInstance());
             case Notice m ->
                 envelope.setNotice(RaftProto.Notice.newBuilder()
                         .setKind(Enumerations.encode(m.kind()))

@@ -293,7 +293,7 @@ public final class PeerChannels {
 
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
-                var unused = context.close();
+                var _ = context.close();
             }
         });
     }

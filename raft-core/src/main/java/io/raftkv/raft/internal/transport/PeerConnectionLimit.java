@@ -124,7 +124,7 @@ final class PeerConnectionLimit extends ChannelInboundHandlerAdapter {
             }
             var own = channel.pipeline().context(this);
             if (own != null) {
-                var unused = own.close(); // bypasses TLS and HTTP/2, which would wait for the other side
+                var _ = own.close(); // bypasses TLS and HTTP/2, which would wait for the other side
             }
         }
     }

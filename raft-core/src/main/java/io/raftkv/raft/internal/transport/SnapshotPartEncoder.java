@@ -36,7 +36,7 @@ record SnapshotPartEncoder(Envelopes envelopes) implements Encoder<SnapshotPart>
         // Encoding a message twice is slow, but only chunks and their acknowledgements are frequent.
         return switch (part) {
             case SnapshotPart.Chunk p -> FIXED_BYTES + (long) p.data().remaining();
-            case SnapshotPart.Progress ignored -> FIXED_BYTES;
+            case SnapshotPart.Progress _ -> FIXED_BYTES;
             default -> FIXED_BYTES + (long) encode(part).getSerializedSize();
         };
     }

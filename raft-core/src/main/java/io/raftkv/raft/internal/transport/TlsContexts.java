@@ -48,7 +48,7 @@ public final class TlsContexts {
      */
     static @Nullable TlsContexts of(PeerSecurity security, PeerTlsPolicy policy) {
         return switch (security) {
-            case PeerSecurity.Plaintext ignored -> null;
+            case PeerSecurity.Plaintext _ -> null;
             case PeerSecurity.Tls tls -> authenticated(tls, policy);
             case PeerSecurity.Encrypted encrypted -> anonymous(encrypted.options(), policy);
         };

@@ -87,7 +87,7 @@ final class CrashPoints {
         if (!steps.add(List.copyOf(latest))) {
             // The same step can meet other data. What a power loss leaves for certain changes only with an fsync.
             if (operation.startsWith("fsync")) {
-                var unused = restart(disk.afterPowerLoss(), storyOf(Crash.LOSES_ALL, operation));
+                var _ = restart(disk.afterPowerLoss(), storyOf(Crash.LOSES_ALL, operation));
             }
             return;
         }
@@ -104,7 +104,7 @@ final class CrashPoints {
         left.afterEachChange(next -> {
             kind.add(withoutNumbers(next));
             if (isInterrupted) {
-                var unused = restart(
+                var _ = restart(
                         left.afterRandomPowerLoss(),
                         story + ", and loses power during its restart after '" + next + "'");
             }

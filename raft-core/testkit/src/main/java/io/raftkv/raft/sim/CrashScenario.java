@@ -170,7 +170,7 @@ public final class CrashScenario {
             throw new AssertionError("then after " + procedure + " it " + wrong);
         });
         try {
-            var unused = restartOn(disk.afterPowerLoss());
+            var _ = restartOn(disk.afterPowerLoss());
         } catch (AssertionError | RuntimeException lost) {
             throw new AssertionError("and loses power after " + procedure + ", " + lost.getMessage(), lost);
         }
@@ -182,7 +182,7 @@ public final class CrashScenario {
         disk.slowDown(Duration.ofMillis(1));
         for (int round = 0; round < 6; round++) {
             for (int i = 0; i < 3; i++) {
-                var unused = neighbour.propose(ByteBuffer.allocate(ListServer.JOURNAL_BYTES));
+                var _ = neighbour.propose(ByteBuffer.allocate(ListServer.JOURNAL_BYTES));
                 if (i == 0) {
                     simulation.runFor(Duration.ofMillis(round));
                     write(3, 0, 1);
@@ -242,7 +242,7 @@ public final class CrashScenario {
                     .map(ListServer::node)
                     .filter(node -> node.raft().isLeader())
                     .forEach(leader -> {
-                        var unused = leader.transferLeadership(id);
+                        var _ = leader.transferLeadership(id);
                     });
             simulation.runFor(Duration.ofSeconds(1));
         }
@@ -265,7 +265,7 @@ public final class CrashScenario {
         for (int i = 0; i < commands; i++) {
             var command = new byte[Long.BYTES + random.nextInt(1_200)];
             random.nextBytes(command);
-            var unused = server(server).node().propose(ByteBuffer.wrap(command));
+            var _ = server(server).node().propose(ByteBuffer.wrap(command));
         }
         simulation.runFor(Duration.ofMillis(millisToWait));
     }

@@ -254,8 +254,7 @@ public final class SimulatedNetwork {
 
     private SimulatedLink at(Link link) {
         return links.computeIfAbsent(
-                link,
-                unused -> new SimulatedLink(link, simulation, trace, usualConditions, this::departed, this::arrived));
+                link, _ -> new SimulatedLink(link, simulation, trace, usualConditions, this::departed, this::arrived));
     }
 
     private void departed(Packet packet, long arrival) {

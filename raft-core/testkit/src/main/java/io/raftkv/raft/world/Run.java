@@ -53,7 +53,7 @@ public final class Run {
 
     /** The same with or without pre-vote. */
     public Run(int size, RaftConfig.Elections elections, Consumer<Step> observer) {
-        this(size, elections, new World(observer), Run::letter, unused -> {});
+        this(size, elections, new World(observer), Run::letter, _ -> {});
     }
 
     /**

@@ -19,9 +19,9 @@ public final class Shortening {
             return message.isEmpty()
                     ? Optional.of(action)
                     : run.find(message.get()).map(number -> switch (action) {
-                        case Action.Deliver ignored -> new Action.Deliver(number);
-                        case Action.Duplicate ignored -> new Action.Duplicate(number);
-                        case Action.Lose ignored -> new Action.Lose(number);
+                        case Action.Deliver _ -> new Action.Deliver(number);
+                        case Action.Duplicate _ -> new Action.Duplicate(number);
+                        case Action.Lose _ -> new Action.Lose(number);
                         default -> action;
                     });
         }

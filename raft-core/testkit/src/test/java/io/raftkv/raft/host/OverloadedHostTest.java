@@ -64,7 +64,7 @@ class OverloadedHostTest {
 
     private void transferAll() {
         for (long group : hosts.groups) {
-            var unused = hosts.node(group, 1).transferLeadership(Hosts.serverOn(2));
+            var _ = hosts.node(group, 1).transferLeadership(Hosts.serverOn(2));
         }
     }
 

@@ -142,7 +142,7 @@ class SessionTest {
 
     @Test
     void commandThatFindsItsSessionEndedRegistersAnother() {
-        var unused = propose();
+        var _ = propose();
         endAllSessions();
 
         assertThat(propose().resultNow()).isEqualTo(bytes(2));
@@ -250,7 +250,7 @@ class SessionTest {
     private void endAllSessions() {
         var register = new SessionFormat.Request(SessionFormat.Kind.REGISTER, 0, 0, 0, 0, ByteBuffer.allocate(0));
         for (int i = 0; i < ClientSessions.MAX_SESSIONS; i++) {
-            var unused = cluster.apply(register.encode());
+            var _ = cluster.apply(register.encode());
         }
     }
 

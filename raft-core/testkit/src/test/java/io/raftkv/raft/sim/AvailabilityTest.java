@@ -129,7 +129,7 @@ class AvailabilityTest {
         cluster.add(2);
         environmentOf(2).stallLoop("raft-applier");
 
-        var unused = cluster.node(leader)
+        var _ = cluster.node(leader)
                 .changeMembers(MembershipChange.of(new MembershipChange.Step.Join(2, SimulatedCluster.addressOf(2))));
         proposeFor(20, List.of(leader));
         assertThat(cluster.node(leader).status().configuration().voters()).containsExactly(1L);
@@ -146,7 +146,7 @@ class AvailabilityTest {
         start(1, voters);
         long learner = voters + 1;
         cluster.add(learner);
-        var unused = cluster.node(leader)
+        var _ = cluster.node(leader)
                 .changeMembers(MembershipChange.of(
                         new MembershipChange.Step.AddLearner(learner, SimulatedCluster.addressOf(learner))));
         simulation.runFor(Duration.ofSeconds(2));

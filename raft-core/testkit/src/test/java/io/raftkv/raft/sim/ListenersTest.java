@@ -75,7 +75,7 @@ class ListenersTest {
         start();
         for (int round = 1; round <= 5; round++) {
             for (int i = 0; i < 7; i++) {
-                var unused = cluster.node(leader()).propose(bytes(1)).thenRun(() -> acknowledged++);
+                var _ = cluster.node(leader()).propose(bytes(1)).thenRun(() -> acknowledged++);
             }
             simulation.runFor(Duration.ofSeconds(1));
             cluster.ids().forEach(cluster::kill); // so that the next leader must apply its log again
@@ -115,7 +115,7 @@ class ListenersTest {
             }
         });
         simulation.runFor(SETTLING);
-        var unused = cluster.node(first).transferLeadership(0);
+        var _ = cluster.node(first).transferLeadership(0);
         simulation.runFor(SETTLING);
 
         assertThat(roles).startsWith(RoleName.LEADER).endsWith(RoleName.FOLLOWER);

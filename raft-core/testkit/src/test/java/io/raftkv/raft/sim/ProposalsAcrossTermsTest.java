@@ -50,7 +50,7 @@ class ProposalsAcrossTermsTest {
         start(seed);
         var others = List.of(follower(0), follower(1));
         proposeFor(20, others);
-        var unused = cluster.node(leader).changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
+        var _ = cluster.node(leader).changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
         proposeFor(100, others);
 
         assertThatEachProposalSucceedsOnceAt(follower(0));
@@ -61,7 +61,7 @@ class ProposalsAcrossTermsTest {
         start(1);
         cluster.network().hold(packet -> packet.from() == follower(0) && packet.to() == leader);
         propose(follower(0));
-        var unused = cluster.node(leader).transferLeadership(follower(1));
+        var _ = cluster.node(leader).transferLeadership(follower(1));
         simulation.runUntil(answers.getFirst()::isDone, TIMEOUT);
 
         simulation.runFor(Duration.ofMillis(200)); // until the new leader has heard from the old one
@@ -86,7 +86,7 @@ class ProposalsAcrossTermsTest {
         assertThat(journals.get(leader).commandIds()).contains(0L);
         assertThat(answers.getFirst()).isNotDone();
 
-        var unused = cluster.node(leader).transferLeadership(follower(1));
+        var _ = cluster.node(leader).transferLeadership(follower(1));
         simulation.runFor(TIMEOUT);
 
         assertThat(journals.get(behind).commandIds()).containsOnlyOnce(0L);

@@ -34,7 +34,7 @@ class RequestOutcomeTest {
     @Test
     void callerMayReuseTheBufferOfACommandAtOnce() {
         var buffer = ByteBuffer.allocate(Long.BYTES).putLong(0, 5);
-        var unused = cluster.node(leader).propose(buffer);
+        var _ = cluster.node(leader).propose(buffer);
         buffer.putLong(0, 6);
         simulation.runFor(Duration.ofSeconds(1));
 
@@ -87,7 +87,7 @@ class RequestOutcomeTest {
         long lastIndex = node.status().lastLogIndex();
         var answer = node.propose(ByteBuffer.allocate(Long.BYTES));
         simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, TIMEOUT);
-        var unused = node.transferLeadership(successor);
+        var _ = node.transferLeadership(successor);
         simulation.runUntil(() -> node.status().leader() == 0, TIMEOUT);
         cluster.kill(successor);
         simulation.runFor(node.raft().config().electionTimeout().plusMillis(100));

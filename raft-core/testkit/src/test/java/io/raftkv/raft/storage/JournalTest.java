@@ -58,7 +58,7 @@ class JournalTest {
                 journal.beginCheckpoint();
                 journal.endCheckpointWithoutFreeing();
             }
-            var unused = journal.free();
+            var _ = journal.free();
             assertThat(bytesOn(disk)).isLessThan(2 * OPTIONS.segmentBytes());
         }
     }

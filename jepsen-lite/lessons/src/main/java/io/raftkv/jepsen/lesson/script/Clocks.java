@@ -77,7 +77,7 @@ public final class Clocks implements Lesson {
                         + " timestamp, unless its own is later.");
         var price = scene.predict("What is the price this time?", "1", "2");
         price.turnsOut(
-                String.valueOf(correct(scene, unused -> new LamportClock())),
+                String.valueOf(correct(scene, _ -> new LamportClock())),
                 "Ben has read Anna's value, so the timestamp of his own write is later than hers.");
         judge(scene);
     }

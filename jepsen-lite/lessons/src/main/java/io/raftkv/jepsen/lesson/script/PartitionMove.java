@@ -71,7 +71,7 @@ final class PartitionMove {
     }
 
     void handOver() {
-        var unused = cluster.leader(MOVED).transferLeadership(NEW);
+        var _ = cluster.leader(MOVED).transferLeadership(NEW);
         scene.pass(Duration.ofMillis(100));
     }
 
@@ -86,7 +86,7 @@ final class PartitionMove {
                 replies.add(write());
             }
         });
-        var unused = change.join(); // throws if the leader has refused
+        var _ = change.join(); // throws if the leader has refused
         Configuration members = cluster.leader(MOVED).status().configuration();
         long longest = replies.stream()
                 .mapToLong(reply -> reply.latency().toMillis())

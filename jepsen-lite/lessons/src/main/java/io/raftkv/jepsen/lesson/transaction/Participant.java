@@ -59,7 +59,7 @@ public class Participant {
 
     /** Phase two: the participant does what was decided. A repetition finds no promise and changes nothing. */
     final void finish(Client coordinator, String transaction, boolean commits) {
-        var unused = Client.untilKnown(() -> coordinator.ask(
+        var _ = Client.untilKnown(() -> coordinator.ask(
                 account.server(),
                 (commits ? "commit " : "abort ") + transaction,
                 store -> store.txn(account.readBoth())

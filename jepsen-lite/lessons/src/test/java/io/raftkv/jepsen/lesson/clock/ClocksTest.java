@@ -65,7 +65,7 @@ class ClocksTest {
 
     @Property(tries = 300)
     void effectHasALaterLamportTimestampThanItsCause(@ForAll("runs") List<Event> run) {
-        assertCausesAreEarlier(run, stamps(run, unused -> new LamportClock()));
+        assertCausesAreEarlier(run, stamps(run, _ -> new LamportClock()));
     }
 
     @Property(tries = 300)

@@ -187,7 +187,7 @@ record AccessSteps(SequenceRun run, TestedStore store) {
     private static void requireValid(String which, AuthGrpc.AuthBlockingStub stub, boolean expected) {
         String outcome = "accepted";
         try {
-            var unused = stub.userList(AuthUserListRequest.getDefaultInstance());
+            var _ = stub.userList(AuthUserListRequest.getDefaultInstance());
         } catch (StatusRuntimeException failed) {
             outcome = failed.toString().replaceFirst(".*(invalid auth token|auth store is old)", "refused");
         }

@@ -102,7 +102,7 @@ record BadCalls(SequenceRun run, Limits limits) {
             var call = client.open(Rpc.RANGE, "grpc-timeout=1M");
             for (int at = 0; at < body.length; at++) {
                 var frame = new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(body, at, 1), false, PADDING);
-                var unused = call.stream.writeAndFlush(frame);
+                var _ = call.stream.writeAndFlush(frame);
             }
             call.finish(ByteString.EMPTY).expect("OK");
         }

@@ -52,12 +52,12 @@ final class Call extends SimpleChannelInboundHandler<Object> {
     }
 
     Call send(ByteString part) {
-        var unused = stream.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part.toByteArray())));
+        var _ = stream.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part.toByteArray())));
         return this;
     }
 
     Call finish(ByteString part) {
-        var unused = stream.writeAndFlush(new DefaultLastHttpContent(Unpooled.wrappedBuffer(part.toByteArray())));
+        var _ = stream.writeAndFlush(new DefaultLastHttpContent(Unpooled.wrappedBuffer(part.toByteArray())));
         return this;
     }
 

@@ -73,13 +73,13 @@ final class Connection extends SimpleChannelInboundHandler<Object> {
         var call = new Call(name, stream, headers.containsValue("application/grpc"));
         var head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), path);
         headers.forEach(head.headers()::set);
-        var unused = stream.pipeline().addLast(call).write(head);
+        var _ = stream.pipeline().addLast(call).write(head);
         return call;
     }
 
     /** Returns true if the server answers, and false if it closes the connection. */
     boolean ping(long payload) {
-        var unused = channel.writeAndFlush(new DefaultHttp2PingFrame(payload));
+        var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(payload));
         until("a ping has no answer", () -> answeredPing == payload || !channel.isActive());
         return answeredPing == payload;
     }

@@ -93,7 +93,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
                 () -> first.status().leader() == 0);
         try (var stranded = cluster.client(cluster.address(first.id))) {
             cluster.requireService("a client of " + first + ", which is cut off", stranded::propose, stranded::query);
-            var unused = cluster.model.write("a client that closes", stranded::propose);
+            var _ = cluster.model.write("a client that closes", stranded::propose);
         }
         run.network().heal();
     }
@@ -157,7 +157,7 @@ record Faults(SequenceRun run, LibraryCluster cluster, RaftClient client) {
         VirtualTime.sleep(RECONNECTION);
         run.network().isolate(slow.id);
         for (int i = 0; i < 2 * LibraryCluster.RETAINED_ENTRIES; i++) {
-            var unused = cluster.model.write(leader.toString(), leader.server::propose);
+            var _ = cluster.model.write(leader.toString(), leader.server::propose);
         }
         compactBeyond(slow);
         run.network().reconnect(slow.id);

@@ -94,8 +94,7 @@ public final class LibrarySequence {
         var random = run.random().split();
         beforeRetry(() -> {
             try (var timer = Executors.newSingleThreadScheduledExecutor()) {
-                var unused =
-                        timer.scheduleWithFixedDelay(() -> check(() -> send(client, random)), 0, 250, MILLISECONDS);
+                var _ = timer.scheduleWithFixedDelay(() -> check(() -> send(client, random)), 0, 250, MILLISECONDS);
                 fault.run();
             }
         });
@@ -109,7 +108,7 @@ public final class LibrarySequence {
 
     private void send(String caller, Call propose, Call query, SplittableRandom random) {
         for (int left = random.nextInt(3); left > 0; left--) {
-            var unused = random.nextBoolean() ? model.write(caller, propose) : model.read(caller, query, SMALL, SMALL);
+            var _ = random.nextBoolean() ? model.write(caller, propose) : model.read(caller, query, SMALL, SMALL);
         }
     }
 

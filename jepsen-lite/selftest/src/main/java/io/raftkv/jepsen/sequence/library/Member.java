@@ -84,7 +84,7 @@ final class Member implements RaftListener {
         var end = new CompletableFuture<Boolean>();
         Thread caller = Thread.currentThread();
         until(this + " does not read its log", () -> {
-            var unused = server.node().readLog(1, 1).thenRun(() -> {
+            var _ = server.node().readLog(1, 1).thenRun(() -> {
                 // If the read is complete already, this runs on the caller's thread.
                 if (!Thread.currentThread().equals(caller) && begun.complete(true)) {
                     end.join();
@@ -104,14 +104,14 @@ final class Member implements RaftListener {
         check(() -> requireEqual("the term of a job that runs beside " + job, jobToken.getAndSet(token), 0L));
         try {
             for (; ; leader.sleep(JOB_INTERVAL)) {
-                var unused = model.write(job, leader.server()::propose);
+                var _ = model.write(job, leader.server()::propose);
                 int before = model.size();
                 ByteBuffer request = model.command(job);
                 ByteBuffer answer = before % 2 == 0 ? leader.query(request) : proposeWhenThereIsSpace(leader, request);
                 check(() -> model.requireCurrent("an answer to " + job, answer.getInt(Integer.BYTES), before));
             }
         } catch (InterruptedException termIsOver) {
-            var unused = leader.server().propose(model.forbidden(job + ", after that term"));
+            var _ = leader.server().propose(model.forbidden(job + ", after that term"));
             leader.propose(model.forbidden(job + ", after that term"));
         } finally {
             jobToken.set(0);

@@ -58,7 +58,7 @@ record SmallDisks(SequenceRun run, LibraryCluster cluster, Faults faults) {
         }
         Member leader = cluster.leader();
         until(leader + " lets its log take the space of the checkpoint", () -> {
-            var unused = cluster.model.write(leader.toString(), leader.server::propose, COMMAND_BYTES, SMALL);
+            var _ = cluster.model.write(leader.toString(), leader.server::propose, COMMAND_BYTES, SMALL);
             return leader.refusals("log") > 0;
         });
         Member victim = run.pick(cluster.members());

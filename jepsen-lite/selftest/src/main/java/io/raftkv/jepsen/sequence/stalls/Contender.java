@@ -65,7 +65,7 @@ final class Contender {
         }
         var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
         while (lease != 0 && goesOn.getAsBoolean() && exists(key.orElse(name)).orElse(true)) {
-            var unused = any().attempt(LeaseGrpc.getLeaseRevokeMethod(), revoke, CALL_TIMEOUT);
+            var _ = any().attempt(LeaseGrpc.getLeaseRevokeMethod(), revoke, CALL_TIMEOUT);
         }
         pause(100);
         return key.isPresent();

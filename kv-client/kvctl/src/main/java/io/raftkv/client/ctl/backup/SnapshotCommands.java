@@ -65,7 +65,7 @@ public final class SnapshotCommands extends Subcommand {
                                             + " keyspace. Needs only the role root of default. Fails if a keyspace is stale or missing.")
                     boolean isOfAll) {
         // Two commands would share NAME.part, and one could publish what the other has only begun.
-        try (var unused = LockFile.of(file.resolveSibling(file.getFileName() + ".part.lock"));
+        try (var _ = LockFile.of(file.resolveSibling(file.getFileName() + ".part.lock"));
                 var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
             var asked = BackupEndpoints.ask(client, err());
             // The user of another keyspace may not ask for nonces. --all-keyspaces may compare further members later.

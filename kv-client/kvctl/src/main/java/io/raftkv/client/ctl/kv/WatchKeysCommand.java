@@ -130,7 +130,7 @@ public final class WatchKeysCommand extends Subcommand implements Callable<Integ
     }
 
     private void printProgress(Watcher watcher) {
-        var unused = watcher.progressAsync().thenAccept(revision -> {
+        var _ = watcher.progressAsync().thenAccept(revision -> {
             synchronized (this) {
                 kvctl().out().println("progress notify: " + revision);
                 kvctl().out().flush();

@@ -81,7 +81,7 @@ public final class ElectionProgress implements AutoCloseable {
     private Stage count(JsonObject response, Stage whenWon) {
         var election = new Election(
                 whenWon, response.get("to").getAsLong(), response.get("term").getAsLong());
-        Set<Long> voters = votes.computeIfAbsent(election, unused -> new HashSet<>());
+        Set<Long> voters = votes.computeIfAbsent(election, _ -> new HashSet<>());
         if (response.get("voteGranted").getAsBoolean()) {
             voters.add(response.get("from").getAsLong());
         }

@@ -59,10 +59,10 @@ public final class ScenarioRecording implements Audience {
             case Event.Noted(long time, long server, var text) -> recording.happened(time, server, text);
             case Event.Broken(long time, var what) -> recording.broken(time, what);
             case Event.CurtainFalls(var text) -> recording.summarized(text);
-            case Event.CurtainRises ignored -> recording.summarized("");
+            case Event.CurtainRises _ -> recording.summarized("");
             case Event.Said(var text) -> recording.said(text);
             case Event.Confirmed(var claim) -> recording.confirmed(claim);
-            case Event.Shown ignored -> {}
+            case Event.Shown _ -> {}
         }
     }
 

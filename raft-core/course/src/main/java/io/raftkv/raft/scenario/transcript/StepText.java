@@ -32,10 +32,10 @@ public final class StepText {
             case Input.MessageReceived(RequestVoteResponse ignored) -> "its vote for itself is on its own disk";
             case Input.MessageReceived(PreVoteResponse ignored) -> "its own disk works, so it could vote for itself";
             case Input.MessageReceived(var message) -> Words.of(message);
-            case Input.LeaderUnreachable ignored -> "the leader refuses its connection";
-            case Input.Tick ignored -> timer(effects.rules());
+            case Input.LeaderUnreachable _ -> "the leader refuses its connection";
+            case Input.Tick _ -> timer(effects.rules());
             case Input.Proposed(var proposals) -> "client proposes " + Words.proposals(proposals);
-            case Input.ReadRequested ignored -> "client requests a read";
+            case Input.ReadRequested _ -> "client requests a read";
             case Input.EntriesRead(var request, var entries) ->
                 "its disk has read " + entries.size() + " entries from " + request.fromIndex() + " for S"
                         + request.peer();

@@ -92,8 +92,8 @@ public final class Transcript implements Audience {
     /** Updates the curtains and the servers' lifelines without printing. */
     private void follow(Event event) {
         switch (event) {
-            case Event.CurtainFalls ignored -> curtains++;
-            case Event.CurtainRises ignored -> curtains--;
+            case Event.CurtainFalls _ -> curtains++;
+            case Event.CurtainRises _ -> curtains--;
             case Event.Cast(var servers) -> lifelines.cast(servers);
             case Event.Started(long time, var view) ->
                 lifelines.up(view.server(), view.state().role());
@@ -111,7 +111,7 @@ public final class Transcript implements Audience {
         }
         switch (event) {
             case Event.Stepped stepped -> stepped(stepped);
-            case Event.Cast ignored -> namesAreDue = true;
+            case Event.Cast _ -> namesAreDue = true;
             case Event.Started(long time, var view) ->
                 event(time, lifelines.at(view.server()), "S" + view.server() + " starts");
             case Event.Ended(long time, long server, var how) ->
@@ -131,7 +131,7 @@ public final class Transcript implements Audience {
             }
             case Event.Said(var text) -> said(text);
             case Event.CurtainFalls(var text) -> said(text);
-            case Event.CurtainRises ignored -> {}
+            case Event.CurtainRises _ -> {}
             case Event.Confirmed(var claim) -> {
                 namesAreDue = true;
                 Wrapped.lines("✓ " + claim, TEXT_WIDTH).forEach(line -> line(paint.good(line)));

@@ -57,7 +57,7 @@ public final class Words {
                 term + " success=true matchIndex=" + accepted.matchIndex() + round(accepted.round());
             case AppendEntriesResponse.Rejected rejected ->
                 term + " success=false prevLogIndex=" + rejected.prevLogIndex() + " hint=" + rejected.hint();
-            case AppendEntriesResponse.Stale ignored -> term + " success=false";
+            case AppendEntriesResponse.Stale _ -> term + " success=false";
             case RequestVote request ->
                 term + " candidateId=" + server(request.from()) + last(request.lastLog())
                         + (request.reason() == RequestVote.Reason.LEADERSHIP_TRANSFER
@@ -68,15 +68,15 @@ public final class Words {
             case PreVoteResponse response -> term + " voteGranted=" + response.voteGranted();
             case ForwardedProposals forwarded -> term + " " + proposals(forwarded.proposals());
             case ProposalsRefused refused -> term + " because " + refused.refusal();
-            case ForwardedRead ignored -> term;
+            case ForwardedRead _ -> term;
             case ForwardedReadResponse.Granted granted -> term + " readIndex=" + granted.readIndex();
-            case ForwardedReadResponse.Refused ignored -> term;
+            case ForwardedReadResponse.Refused _ -> term;
             case ForwardedChange forwarded -> term + " " + of(forwarded.change());
             case InstallSnapshot request ->
                 term + " lastIncludedIndex=" + request.snapshot().lastIncluded().index() + " lastIncludedTerm="
                         + request.snapshot().lastIncluded().term() + " configuration="
                         + of(request.snapshot().configuration());
-            case TimeoutNow ignored -> term;
+            case TimeoutNow _ -> term;
             case Notice notice -> term + " " + notice.kind();
         };
     }
@@ -84,9 +84,9 @@ public final class Words {
     /** The type of a message. */
     static String kind(Message message) {
         return switch (message) {
-            case AppendEntriesResponse ignored -> "AppendEntriesResponse";
-            case ForwardedReadResponse.Granted ignored -> "ForwardedReadGranted";
-            case ForwardedReadResponse.Refused ignored -> "ForwardedReadRefused";
+            case AppendEntriesResponse _ -> "AppendEntriesResponse";
+            case ForwardedReadResponse.Granted _ -> "ForwardedReadGranted";
+            case ForwardedReadResponse.Refused _ -> "ForwardedReadRefused";
             default -> message.getClass().getSimpleName();
         };
     }

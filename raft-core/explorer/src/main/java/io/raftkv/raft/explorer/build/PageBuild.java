@@ -92,7 +92,7 @@ public final class PageBuild {
     /** The bugs that can be injected into the core as it is now. */
     List<Mistake> injectable(List<Mistake> bugs) throws IOException {
         try {
-            var unused = new ChangedClasses(project, MutantCore.changes(project, bugs));
+            var _ = new ChangedClasses(project, MutantCore.changes(project, bugs));
             return bugs;
         } catch (IllegalStateException e) {
             if (bugs.size() == 1) {

@@ -63,12 +63,12 @@ final class MessageView {
                 answer(view, "AppendEntries", false);
                 put(fields, "hint", response.hint());
             }
-            case AppendEntriesResponse.Stale ignored -> answer(view, "AppendEntries", false);
+            case AppendEntriesResponse.Stale _ -> answer(view, "AppendEntries", false);
             case InstallSnapshot request -> {
                 view.put("kind", "InstallSnapshot");
                 put(fields, "lastIncluded", request.snapshot().lastIncluded());
             }
-            case TimeoutNow ignored -> view.put("kind", "TimeoutNow");
+            case TimeoutNow _ -> view.put("kind", "TimeoutNow");
             case ForwardedProposals forwarded -> {
                 view.put("kind", "Forwarded command");
                 fields.put("command", text(forwarded.proposals().getFirst().payload()));
@@ -77,14 +77,14 @@ final class MessageView {
                 answer(view, "Forwarded command", false);
                 fields.put("reason", refused.refusal().name());
             }
-            case ForwardedRead ignored -> view.put("kind", "Forwarded read");
+            case ForwardedRead _ -> view.put("kind", "Forwarded read");
             case ForwardedReadResponse.Granted response -> {
                 answer(view, "Forwarded read", true);
                 fields.put("readIndex", response.readIndex());
             }
-            case ForwardedReadResponse.Refused ignored -> answer(view, "Forwarded read", false);
-            case ForwardedChange ignored -> view.put("kind", "Forwarded change");
-            case Notice ignored -> view.put("kind", "Notice");
+            case ForwardedReadResponse.Refused _ -> answer(view, "Forwarded read", false);
+            case ForwardedChange _ -> view.put("kind", "Forwarded change");
+            case Notice _ -> view.put("kind", "Notice");
         }
         return view;
     }

@@ -72,7 +72,7 @@ public final class Quiescence implements Pacing {
     @Override
     public void notice(Input input, long now) {
         boolean isRoutine = switch (input) {
-            case Input.Tick ignored -> true;
+            case Input.Tick _ -> true;
             case Input.MessageReceived(Accepted ignored) -> true;
             case Input.MessageReceived(AppendEntries request) ->
                 request.entries().isEmpty();

@@ -149,7 +149,7 @@ public abstract sealed class SystemLoop implements Loop permits ThreadLoop, Pool
                     "a loop failed and will run again in one second; this is a bug, please report it loop={}", name, e);
         } finally {
             runner = null;
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }

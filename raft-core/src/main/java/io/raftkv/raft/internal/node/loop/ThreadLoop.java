@@ -53,7 +53,7 @@ public final class ThreadLoop extends SystemLoop {
 
     private void sleep() {
         while (!woken.get() && !closed) {
-            var unused = Thread.interrupted(); // one that came too late for the application's code would end each park
+            var _ = Thread.interrupted(); // one that came too late for the application's code would end each park
             long until = deadline;
             sleepsUntil = until;
             if (deadline < until) {

@@ -73,7 +73,7 @@ final class EffectDispatcher<R> implements LogWriter.Listener, SnapshotLoop.List
                 && (parts.applyQueue.isTimeToPersist(parts.config.persistEvery())
                         || (!parts.storesState && parts.compaction.isTimeToShorten(now)))) {
             persisting = true;
-            var unused = parts.snapshots.persist();
+            var _ = parts.snapshots.persist();
         }
     }
 

@@ -237,7 +237,7 @@ public final class Pipeline<R> {
     public CompletableFuture<List<LogEntry>> readLog(long fromIndex, long maxBytes) {
         var job = new LogWriter.Job.ReadForOwner(fromIndex, maxBytes, new CompletableFuture<>());
         logReads.add(job);
-        var unused = job.entries().whenComplete((entries, failure) -> logReads.remove(job));
+        var _ = job.entries().whenComplete((entries, failure) -> logReads.remove(job));
         var reason = stopped; // read after the addition, so that either this method or close() answers
         if (reason == null) {
             inbox.complete(() -> writer.submit(job));

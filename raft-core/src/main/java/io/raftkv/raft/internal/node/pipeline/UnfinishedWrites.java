@@ -75,11 +75,11 @@ final class UnfinishedWrites {
         long install = 0;
         for (Effects.Write write : writes) {
             switch (write) {
-                case Effects.Write.TermAndVote ignored -> {}
+                case Effects.Write.TermAndVote _ -> {}
                 case Effects.Write.Truncate(long fromIndex) -> first = Math.min(first, fromIndex);
                 case Effects.Write.Append(var entries) ->
                     first = Math.min(first, entries.getFirst().index());
-                case Effects.Write.Compact ignored -> {}
+                case Effects.Write.Compact _ -> {}
                 case Effects.Write.Reset(var snapshot) ->
                     install = snapshot.lastIncluded().index();
             }

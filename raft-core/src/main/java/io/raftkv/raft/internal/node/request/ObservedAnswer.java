@@ -31,7 +31,7 @@ public final class ObservedAnswer<T> extends CompletableFuture<T> {
     /** A future with the same outcome, which {@code executor} completes unless it rejects the task. */
     public static <T> CompletableFuture<T> completedOn(Executor executor, CompletableFuture<T> answer) {
         var passedOn = new CompletableFuture<T>();
-        var unused = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             Runnable completion =
                     failure == null ? () -> passedOn.complete(result) : () -> passedOn.completeExceptionally(failure);
             try {

@@ -36,7 +36,7 @@ public record Fence(@Nullable Listeners node, long term) {
 
     /** Like {@link #call}. */
     public void run(Runnable action) {
-        var unused = call(() -> {
+        var _ = call(() -> {
             action.run();
             return true;
         });

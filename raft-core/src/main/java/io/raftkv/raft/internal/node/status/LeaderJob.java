@@ -63,7 +63,7 @@ public final class LeaderJob implements RaftListener {
                 LOG.error("the leader's job failed, and is started again after a pause term={}", term, e);
             }
             try {
-                var unused = Thread.interrupted(); // one that the job has left would skip the pause
+                var _ = Thread.interrupted(); // one that the job has left would skip the pause
                 if (!isOver.getAsBoolean()) {
                     sleep.sleep(Duration.ofNanos(backoff.nextNanos()));
                 }

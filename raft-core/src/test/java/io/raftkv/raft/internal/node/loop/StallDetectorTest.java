@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StallDetectorTest {
     private final List<StallDetector.Stall> reported = new ArrayList<>();
-    private final StallDetector stalls = new StallDetector(unused -> {}, reported::add);
+    private final StallDetector stalls = new StallDetector(_ -> {}, reported::add);
     private final Semaphore gate = new Semaphore(0);
 
     @Test
     void blockingActionIsReportedOnceWithItsStack() {
         var answer = new CompletableFuture<Long>();
-        var unused = answer.thenRun(this::blockingCallback);
+        var _ = answer.thenRun(this::blockingCallback);
         lookWhile(() -> answer.complete(1L), StallDetector.LOOKS);
 
         assertThat(reported).singleElement().satisfies(stall -> {

@@ -103,7 +103,7 @@ class ApplierTest {
     void readBehindABlockingQuestionOfItsGroupTimesOut() {
         var first = new CompletableFuture<Long>();
         var second = new CompletableFuture<Long>();
-        var unused = first.thenRun(() -> applier.expireReaders(1)); // what the consensus loop would do meanwhile
+        var _ = first.thenRun(() -> applier.expireReaders(1)); // what the consensus loop would do meanwhile
         applier.read(new GrantedReads.Readers(
                 1,
                 List.of(new PendingReads.PendingRead(first, true, 1), new PendingReads.PendingRead(second, false, 1))));

@@ -63,10 +63,10 @@ public final class TraceRecording {
                             time,
                             chunk.to(),
                             "part of a snapshot from S" + chunk.from() + ", at byte " + chunk.offset());
-                case Trace.Event.Delivered ignored -> {} // seen as a step of the receiver
+                case Trace.Event.Delivered _ -> {} // seen as a step of the receiver
                 case Trace.Event.Lost(long time, Packet.OfMessage(var message), var why) ->
                     recording.lost(time, message, why.text());
-                case Trace.Event.Lost ignored -> {} // a snapshot is sent again
+                case Trace.Event.Lost _ -> {} // a snapshot is sent again
                 case Trace.Event.Broken(long time, var what) ->
                     recording.broken(time == Long.MAX_VALUE ? last : time, what);
                 case Trace.Event.Note(long time, var text)

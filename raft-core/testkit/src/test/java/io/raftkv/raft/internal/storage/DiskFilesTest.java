@@ -34,7 +34,7 @@ class DiskFilesTest {
         Files.createFile(Files.createDirectories(top.resolve("unused/below")).resolve("file"));
 
         DiskFiles.deleteUnused(top.resolve("unused"));
-        var unused = DiskFiles.hasLinks(top);
+        var _ = DiskFiles.hasLinks(top);
 
         assertThat(top).isEmptyDirectory();
     }

@@ -136,8 +136,8 @@ class StoragePropertyTest {
             latest = switch (write) {
                 case Write.Append(var entries) -> withBeginningsOf(entries, previous, latest);
                 case Write.Truncate(long fromIndex) -> fromIndex > previous.lastIndex() ? latest : List.of(complete);
-                case Write.Reset ignored -> List.of(complete);
-                case Write.TermAndVote ignored -> afterEach(latest, write);
+                case Write.Reset _ -> List.of(complete);
+                case Write.TermAndVote _ -> afterEach(latest, write);
                 case Write.Compact(var snapshot) ->
                     afterEach(
                             latest.stream()

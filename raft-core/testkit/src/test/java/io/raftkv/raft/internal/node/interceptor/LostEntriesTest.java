@@ -81,7 +81,7 @@ class LostEntriesTest {
         simulation.runFor(Duration.ofSeconds(3));
         assertThat(cluster.node(leader).peersWithLostEntries()).containsExactly(follower);
 
-        var unused = cluster.node(leader).transferLeadership(6 - leader - follower);
+        var _ = cluster.node(leader).transferLeadership(6 - leader - follower);
         simulation.runFor(Duration.ofSeconds(3));
         assertThat(cluster.ids())
                 .allMatch(id -> cluster.node(id).peersWithLostEntries().isEmpty());
