@@ -17,7 +17,7 @@
     <raftkv.module>io.raftkv.benchmarks</raftkv.module>
     <!-- Used here for compiling; at run time, the class paths come from peers/. -->
     <jraft.version>1.4.1</jraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
     <!-- Not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <raftkv.class-path.phase>none</raftkv.class-path.phase>

@@ -15,7 +15,7 @@
 
   <properties>
     <!-- The same as in benchmarks/pom.xml; a test checks this. -->
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <dependencies>
