@@ -337,7 +337,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         }
         notes.replaceAll(note -> "note: " + note);
         notes.add("timing: " + whyHistoriesDiffer());
-        return notes;
+        return List.copyOf(notes);
     }
 
     /** Whether the tester's clock has fallen so far behind that the nodes' own timers may have run out too early. */

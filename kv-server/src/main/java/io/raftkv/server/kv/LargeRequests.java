@@ -271,7 +271,7 @@ public final class LargeRequests {
                 }
             }
         }
-        return puts;
+        return List.copyOf(puts);
     }
 
     /** The operations of a deletion, or of each branch of a Txn. A nested Txn contributes both of its branches. */

@@ -28,7 +28,7 @@ public final class LeaseBounds {
     }
 
     synchronized void attached(long lease, ByteString key) {
-        bounds.computeIfPresent(lease, (unused, intervals) -> intervals.contains(key) ? intervals : null);
+        bounds.computeIfPresent(lease, (_, intervals) -> intervals.contains(key) ? intervals : null);
     }
 
     /** Forgets everything. */

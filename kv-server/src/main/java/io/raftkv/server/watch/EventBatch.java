@@ -71,7 +71,7 @@ record EventBatch(ByteString header, List<Event> events, ByteString encoded, lon
             bytes += event.getSerializedSize();
         }
         fragments.add(encode(part));
-        return fragments;
+        return List.copyOf(fragments);
     }
 
     private static ByteString encode(List<Event> events) {

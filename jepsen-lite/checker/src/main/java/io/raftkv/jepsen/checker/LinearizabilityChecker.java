@@ -159,7 +159,7 @@ public record LinearizabilityChecker(Model<?> model, Limits limits) implements C
                 throw new IllegalStateException("a search failed: " + e.getCause(), e.getCause());
             }
         }
-        return verdicts;
+        return List.copyOf(verdicts);
     }
 
     /** The earliest violation; without one, an unknown verdict; otherwise linearizable. */

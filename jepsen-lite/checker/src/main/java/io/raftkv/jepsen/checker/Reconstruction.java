@@ -241,7 +241,7 @@ final class Reconstruction {
                     makers.add(call);
                 }
             }
-            return makers;
+            return List.copyOf(makers);
         }
 
         /** The contradictions between a possible store and the answers at its revision, except that of its maker. */

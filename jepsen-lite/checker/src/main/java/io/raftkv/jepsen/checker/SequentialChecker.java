@@ -222,7 +222,7 @@ public final class SequentialChecker implements Checker {
                 if (first.isPresent()) {
                     var cycle = new ArrayList<>(List.of(first.get()));
                     cycle.addAll(graph.shortestWay(first.get().to(), first.get().from(), ALL, components));
-                    return cycle;
+                    return List.copyOf(cycle);
                 }
                 // Tarjan's algorithm numbers the components in reverse topological order.
                 int[] sorted = new int[components.length];

@@ -32,7 +32,7 @@ record Outage(Kind kind, int position) {
                 outages.add(new Outage(Kind.DEAF, position));
             }
         }
-        return outages;
+        return List.copyOf(outages);
     }
 
     /**

@@ -139,7 +139,7 @@ public final class ReportIndex {
                 int event = reader.next();
                 if (event == XMLStreamConstants.END_ELEMENT
                         && reader.getLocalName().equals("head")) {
-                    return metas;
+                    return Map.copyOf(metas);
                 } else if (event == XMLStreamConstants.START_ELEMENT
                         && reader.getLocalName().equals("meta")) {
                     @Nullable String name = reader.getAttributeValue(null, "name");
@@ -152,6 +152,6 @@ public final class ReportIndex {
             // Other pages can be in the same directory.
             return Map.of();
         }
-        return metas;
+        return Map.copyOf(metas);
     }
 }

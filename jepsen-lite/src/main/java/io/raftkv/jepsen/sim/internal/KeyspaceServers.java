@@ -180,7 +180,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         var all = new ArrayList<>(machines());
         long earlier = all.stream().filter(each -> each.id() < hit.getFirst()).count();
         Collections.rotate(all, (int) -earlier);
-        return all;
+        return List.copyOf(all);
     }
 
     /** The members of the first keyspace; empty if it has no leader, or they are changing. */

@@ -88,7 +88,7 @@ record JsonMessages(MethodDescriptor<?, ?> method) {
                         .asRuntimeException();
             }
         }
-        return requests;
+        return List.copyOf(requests);
     }
 
     /** Makes protobuf's parser read the strings in an object as etcd's does. Changes the object in place. */

@@ -179,7 +179,7 @@ public final class MessageDecoder {
                     message.getProposal(),
                     message.getPayload().asReadOnlyByteBuffer()));
         }
-        return entries;
+        return List.copyOf(entries);
     }
 
     private static AppendEntriesResponse accepted(

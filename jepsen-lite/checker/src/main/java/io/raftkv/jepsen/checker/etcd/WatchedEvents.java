@@ -79,7 +79,7 @@ public final class WatchedEvents {
                 found.add(() -> watch.wrong("events", difference + " at revision " + revision, maker));
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** In the order of the operations that make them, and for each operation in the order of the keys. */

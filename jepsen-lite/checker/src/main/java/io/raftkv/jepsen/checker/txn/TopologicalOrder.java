@@ -88,7 +88,7 @@ final class TopologicalOrder<L> {
                     cycle.add(
                             Objects.requireNonNull(ancestors.get(cycle.getLast().to())));
                 }
-                return cycle;
+                return List.copyOf(cycle);
             }
             moveTo(
                     first,

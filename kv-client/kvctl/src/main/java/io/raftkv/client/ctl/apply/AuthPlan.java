@@ -58,7 +58,7 @@ final class AuthPlan {
                                             + " servers have --client-cert-auth and you have a certificate for root")
                             : PlannedChange.decisive("enable authentication", () -> enable(declared, auth)));
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     /** A file without roles relies on those of the cluster. */

@@ -94,7 +94,7 @@ final class MemberPlan {
                         + " votes, and cannot become a learner; remove it, and add it again without data"));
             }
         }
-        return conflicts;
+        return List.copyOf(conflicts);
     }
 
     private static PlannedChange moved(Server server, Member member) {

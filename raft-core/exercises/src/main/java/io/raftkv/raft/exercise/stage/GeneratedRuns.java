@@ -55,7 +55,7 @@ final class GeneratedRuns {
                 runs.add(run(scenario, word, target.type(), target.number(), played));
             }
         }
-        return runs;
+        return List.copyOf(runs);
     }
 
     /** Groups the messages, so that each group gets one run: by type, or for a delay by {@link Packet#shape}. */

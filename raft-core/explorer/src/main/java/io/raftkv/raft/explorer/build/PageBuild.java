@@ -102,7 +102,7 @@ public final class PageBuild {
             }
             var fitting = new ArrayList<>(injectable(bugs.subList(0, bugs.size() / 2)));
             fitting.addAll(injectable(bugs.subList(bugs.size() / 2, bugs.size())));
-            return fitting;
+            return List.copyOf(fitting);
         }
     }
 

@@ -146,7 +146,7 @@ final class PendingProposals<R> {
             size += proposal.sizeInBytes();
         }
         held.subList(0, proposals.size()).clear();
-        return proposals;
+        return List.copyOf(proposals);
     }
 
     /** How many proposals wait for {@link #takeHeld}. */
