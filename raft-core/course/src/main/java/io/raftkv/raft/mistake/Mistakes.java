@@ -12,7 +12,7 @@ public final class Mistakes {
                     "a follower acknowledges entries before they are durable",
                     ofCore(
                             "core.Message",
-                            "case AppendEntriesResponse.Accepted _ -> true;",
+                            "case AppendEntriesResponse.Accepted ignored -> true;",
                             "case AppendEntriesResponse.Accepted accepted -> accepted.from() == accepted.to();"))
             .shownBy("3.w2.t1.d2.d4.d6.d8.d9.d12.x2.s2.t3.d15.d17.d19.d21");
 
@@ -163,7 +163,7 @@ public final class Mistakes {
             ofCore(
                     "core.Raft",
                     "case PreVote request -> send(request.denied(currentTerm));\n            case ForwardedRead",
-                    "case PreVote _ -> {}\n            case ForwardedRead"));
+                    "case PreVote ignored -> {}\n            case ForwardedRead"));
 
     public static final Mistake SNAPSHOT_NOT_FORCED = Mistake.of(
             "snapshot-not-forced",
