@@ -407,7 +407,7 @@ public final class Campaign {
     }
 
     private Conclusion concludeWithoutViolation(FinishedRun latest) throws IOException {
-        Verdict verdict = tally.verdict(elapsed().toMillis() / 1e3, options.requiresPlan());
+        Verdict verdict = tally.verdict(elapsed().toMillis() / 1e3, isSearch, options.requiresPlan());
         if (!isSearch) {
             report.conclude(latest);
             if (!latest.result().isGood()) {

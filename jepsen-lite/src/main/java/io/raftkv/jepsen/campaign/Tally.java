@@ -82,7 +82,7 @@ final class Tally {
     }
 
     /** The verdict, explained in one line. With {@code requiresPlan}, nothing may be left untried. */
-    synchronized Verdict verdict(double seconds, boolean requiresPlan) {
+    synchronized Verdict verdict(double seconds, boolean isSearch, boolean requiresPlan) {
         String failed = coverage.failed();
         String untried = coverage.untried();
         boolean isGood = good > 0 && incidents.isEmpty() && failed.isEmpty() && (untried.isEmpty() || !requiresPlan);
@@ -97,7 +97,7 @@ final class Tally {
                 + (untried.isEmpty() ? "" : "; left untried: " + untried)
                 + (good == 0 && incidents.isEmpty() ? "; " + lastDoubt : "");
         return isGood
-                ? new Verdict.Valid(text + (untried.isEmpty() ? "; the plan is complete" : ""))
+                ? new Verdict.Valid(text + (isSearch && untried.isEmpty() ? "; the plan is complete" : ""))
                 : new Verdict.Unknown(text);
     }
 

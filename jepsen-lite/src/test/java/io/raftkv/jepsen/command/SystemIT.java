@@ -122,7 +122,7 @@ class SystemIT {
         assertThat(report("index.html")).contains("All logs on one time line", "&lt;b&gt;serving&lt;/b&gt; n3");
         assertThat(report("summary.md")).contains("<h3>violation: ", "not linearizable");
         var written = WrittenReport.in(directory.resolve("report")).assertAgreesWithHistory();
-        assertThat(written.blame().getLast()).contains("partition-one (n1, n3 are cut off from n2)");
+        assertThat(written.blame().getLast()).contains("partition-one (n2 is cut off from n1, n3)");
         var xml = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(directory.resolve("report/junit.xml").toFile());

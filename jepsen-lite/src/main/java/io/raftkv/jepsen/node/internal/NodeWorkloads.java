@@ -341,7 +341,10 @@ public final class NodeWorkloads {
         @Override
         public List<NodeRequest> demonstration(String kind, Supplier<Turn> turns) {
             long key = keys.fresh();
-            return List.of(write(key, 1), cas(key, 1, 2), read(key));
+            // A compare-and-set that fails must not count against the other kinds.
+            return kind.equals("cas")
+                    ? List.of(write(key, 1), cas(key, 1, 2), read(key))
+                    : List.of(write(key, 1), read(key));
         }
 
         @Override

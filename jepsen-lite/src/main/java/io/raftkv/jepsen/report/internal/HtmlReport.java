@@ -326,6 +326,9 @@ public final class HtmlReport {
                     "p",
                     "An operation counts for the phase in which it began. It was served if it succeeded, or if its comparison failed."
                             + " In an outage, clients ask and none is served. The start-up is left out.");
+            html.element(
+                    "p",
+                    "The longest outage of the run lasted " + ValueText.duration(Phase.longestOutageNanos(run)) + ".");
             Tables.phases(html, run);
         } else {
             canPlot();

@@ -26,17 +26,12 @@ record Phase(long from, long to, String faults, long operations, long served, lo
     /** Divides a run at every start and end of a fault. The time before the first answer and the first fault is the start-up. */
     static List<Phase> of(PlottedRun run) {
         Predicate<PlottedOperation> isServed = served(run);
-        long[] answers = run.calls().stream()
-                .filter(isServed)
-                .mapToLong(PlottedOperation::to)
-                .sorted()
-                .toArray();
-        var cuts = new TreeSet<Long>(List.of(0L, run.end()));
-        long startUp = answers.length == 0 ? 0 : answers[0];
+        long[] answers = answers(run);
+        long startUp = startUp(run, answers);
+        var cuts = new TreeSet<Long>(List.of(firstRequest(run, startUp), run.end()));
         for (FaultInterval fault : run.faults()) {
             if (!fault.isMoment()) {
                 cuts.addAll(List.of(fault.from(), fault.to()));
-                startUp = Math.min(startUp, fault.from());
             }
         }
         var times = List.copyOf(cuts);
@@ -45,6 +40,32 @@ record Phase(long from, long to, String faults, long operations, long served, lo
             phases.add(between(times.get(at), times.get(at + 1), run, isServed, answers, startUp));
         }
         return phases;
+    }
+
+    /** The longest time in which clients asked and none was served, across all phases. */
+    static long longestOutageNanos(PlottedRun run) {
+        long[] answers = answers(run);
+        return longestGap(startUp(run, answers), run.end(), run.calls(), answers);
+    }
+
+    private static long[] answers(PlottedRun run) {
+        return run.calls().stream()
+                .filter(served(run))
+                .mapToLong(PlottedOperation::to)
+                .sorted()
+                .toArray();
+    }
+
+    private static long startUp(PlottedRun run, long[] answers) {
+        return run.faults().stream()
+                .filter(fault -> !fault.isMoment())
+                .mapToLong(FaultInterval::from)
+                .reduce(answers.length == 0 ? 0 : answers[0], Math::min);
+    }
+
+    /** Real servers need seconds to start, in which nobody asks. These would lower the rate of the first phase. */
+    private static long firstRequest(PlottedRun run, long startUp) {
+        return run.calls().stream().mapToLong(PlottedOperation::from).reduce(startUp, Math::min);
     }
 
     /** A client reports a failed comparison like an outage, but only an outage also ends other operations with that error. */

@@ -53,9 +53,13 @@ public final class Narration {
         senders.forEach((to, from) -> sentences.putIfAbsent(
                 isMutual ? Set.of(from, to) : Set.of(from),
                 isMutual
-                        ? names(from) + (from.size() == 1 ? " is" : " are") + " cut off from " + names(to)
+                        ? from.size() <= to.size() ? cutOff(from, to) : cutOff(to, from)
                         : "messages from " + names(from) + " to " + names(to) + " are lost"));
         return String.join("; ", sentences.values());
+    }
+
+    private static String cutOff(Set<Long> fewer, Set<Long> others) {
+        return names(fewer) + (fewer.size() == 1 ? " is" : " are") + " cut off from " + names(others);
     }
 
     private static String names(Set<Long> servers) {

@@ -68,6 +68,26 @@ class PhaseTest {
     }
 
     @Test
+    void longestOutageOfTheRunSpansItsPhases() {
+        var run = MadeUpRun.empty()
+                .operation(0, 10, 0, OK)
+                .operation(10, 100, 0, INFO)
+                .fault(40, "kill", "start", "S1")
+                .fault(70, "kill", "end", "S1");
+
+        assertThat(Phase.longestOutageNanos(PlottedRun.of(run.history()))).isEqualTo(90);
+    }
+
+    @Test
+    void firstPhaseBeginsWithTheFirstRequest() {
+        var run = MadeUpRun.empty().operation(900, 1000, 0, OK);
+
+        assertThat(Phase.of(PlottedRun.of(run.history())))
+                .extracting(Phase::from)
+                .containsExactly(900L);
+    }
+
+    @Test
     void phaseWithoutSuccessIsOneGap() {
         var run = MadeUpRun.empty().operation(0, 100, 0, INFO);
 

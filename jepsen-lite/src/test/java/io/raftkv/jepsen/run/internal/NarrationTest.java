@@ -13,7 +13,7 @@ class NarrationTest {
     void partitionSaysWhoIsCutOffFromWhom() {
         var cut = Set.of(new Link(1, 2), new Link(2, 1), new Link(3, 2), new Link(2, 3));
 
-        assertThat(narration("1ms cut start partition-one S2", cut)).isEqualTo("S1, S3 are cut off from S2");
+        assertThat(narration("1ms cut start partition-one S2", cut)).isEqualTo("S2 is cut off from S1, S3");
     }
 
     @Test
