@@ -351,6 +351,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                 .setName(member.name())
                 .addAllPeerUrls(member.peerUrls())
                 .setStarted(roster.started().contains(member.id()))
+                .setLearner(member.role() != ClusterMember.Role.VOTER)
                 .build();
     }
 

@@ -22,6 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** All meters of one server: those of its parts, those of the JVM, and the version. Close it with the server. */
 public final class Meters implements AutoCloseable {
 
+    /** A local cluster sets it for its servers, so that {@code kvctl diagnose} can advise its commands. */
+    public static final String LOCAL_CLUSTER_VARIABLE = "raftkv_local_cluster";
+
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gc = new JvmGcMetrics();
     private final List<Runnable> updates = new CopyOnWriteArrayList<>();
@@ -40,6 +43,11 @@ public final class Meters implements AutoCloseable {
                 .tag("version", version)
                 .tag("commit", commit)
                 .register(registry);
+        if (System.getenv(LOCAL_CLUSTER_VARIABLE) != null) {
+            Gauge.builder("raftkv.local.cluster", () -> 1)
+                    .description("Exists only if kv-server/bin/cluster has started this server.")
+                    .register(registry);
+        }
     }
 
     /**

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -23,6 +24,16 @@ import java.util.stream.Collectors;
 public final class RequestText implements CommandText {
 
     private static final int LONGEST_WORD = 24;
+
+    /** Keys often differ only at their ends. */
+    private static final int LONGEST_KEY = 96;
+
+    /** More than any character has in UTF-8, even a family of emoji. */
+    private static final int BYTES_PER_CHARACTER = 40;
+
+    private static final int JOINER = 0x200d;
+    private static final int NON_JOINER = 0x200c;
+    private static final Pattern CHARACTER = Pattern.compile("\\X");
     private static final int MAX_OPERATIONS = 3;
 
     @Override
@@ -45,7 +56,7 @@ public final class RequestText implements CommandText {
     }
 
     private static String text(PutRequest put) {
-        return "put " + word(put.getKey()) + (put.getIgnoreValue() ? "" : " " + word(put.getValue()));
+        return "put " + key(put.getKey()) + (put.getIgnoreValue() ? "" : " " + word(put.getValue(), LONGEST_WORD));
     }
 
     private static String text(DeleteRangeRequest delete) {
@@ -57,7 +68,7 @@ public final class RequestText implements CommandText {
                 .map(Compare::getKey)
                 .distinct()
                 .limit(MAX_OPERATIONS)
-                .map(RequestText::word)
+                .map(RequestText::key)
                 .collect(Collectors.joining(", "));
         return "txn" + (condition.isEmpty() ? "" : " if " + condition) + ": " + text(txn.getSuccessList())
                 + (txn.getFailureCount() == 0 ? "" : " else " + text(txn.getFailureList()));
@@ -85,27 +96,54 @@ public final class RequestText implements CommandText {
 
     /** One key, or the first and the end of a range, as {@code etcdctl} takes them. */
     private static String keys(ByteString key, ByteString end) {
-        return word(key) + (end.isEmpty() ? "" : " " + word(end));
+        return key(key) + (end.isEmpty() ? "" : " " + key(end));
     }
 
-    /** A key or a value, in quotation marks if it is not a single word. Bytes that are not UTF-8 are escaped one by one. */
-    public static String word(ByteString bytes) {
-        ByteString begin = bytes.substring(0, Math.min(bytes.size(), 4 * LONGEST_WORD));
-        boolean isText = begin.isValidUtf8() || (bytes.size() > begin.size() && bytes.isValidUtf8());
-        String text = begin.toString(isText ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
-        var word = new StringBuilder();
-        text.codePoints().limit(LONGEST_WORD).forEach(character -> {
-            if (isText ? isPrintable(character) : character >= ' ' && character < 0x7f) {
-                word.appendCodePoint(character);
-            } else {
-                word.append(String.format(Locale.ROOT, isText && character > 0xff ? "\\u%04x" : "\\x%02x", character));
-            }
-        });
-        if (text.codePointCount(0, text.length()) > LONGEST_WORD || bytes.size() > begin.size()) {
-            word.append('…');
-        }
+    private static String key(ByteString bytes) {
+        return word(bytes, LONGEST_KEY);
+    }
+
+    /** A key or a value, in quotation marks if it is not a single word. */
+    private static String word(ByteString bytes, int longest) {
+        String word = readable(bytes, longest);
         boolean isOneWord = !word.isEmpty() && word.chars().noneMatch(character -> " \",:".indexOf(character) >= 0);
-        return isOneWord ? word.toString() : "\"" + word + "\"";
+        return isOneWord ? word : "\"" + word + "\"";
+    }
+
+    /**
+     * A key or a value as text. Unprintable characters are escaped, and if it is not UTF-8, all bytes beyond ASCII.
+     *
+     * @param longest after so many characters, as a reader counts them, an ellipsis stands for the rest
+     */
+    public static String readable(ByteString bytes, int longest) {
+        ByteString begin = bytes.substring(0, (int) Math.min(bytes.size(), (long) BYTES_PER_CHARACTER * longest));
+        boolean isText = begin.isValidUtf8() || (bytes.size() > begin.size() && bytes.isValidUtf8());
+        var characters =
+                CHARACTER.matcher(begin.toString(isText ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1));
+        var text = new StringBuilder();
+        boolean hasMore = characters.find();
+        for (int count = 0; count < longest && hasMore; count++, hasMore = characters.find()) {
+            String character = characters.group();
+            boolean mayJoin = character.charAt(0) > 0xff;
+            character.codePoints().forEach(part -> {
+                if (isText
+                        ? isPrintable(part) || (mayJoin && isJoining(part, character))
+                        : part >= ' ' && part < 0x7f) {
+                    text.appendCodePoint(part);
+                } else {
+                    text.append(String.format(Locale.ROOT, isText && part > 0xff ? "\\u%04x" : "\\x%02x", part));
+                }
+            });
+        }
+        return text + (hasMore || bytes.size() > begin.size() ? "…" : "");
+    }
+
+    /** Whether an invisible part only shapes a visible character, as in joined emoji, regional flags, and Persian. */
+    private static boolean isJoining(int part, String character) {
+        return isPrintable(character.codePointAt(0))
+                && (part == JOINER
+                        || part == NON_JOINER
+                        || Character.UnicodeBlock.of(part) == Character.UnicodeBlock.TAGS);
     }
 
     /** Whether a character is visible and has no side effect, such as reversing the text after it. */

@@ -50,6 +50,10 @@ class RequestTextTest {
     void textOfUsersIsShortenedAndEscaped() {
         assertThat(text(put("two words", ""))).isEqualTo("put \"two words\" \"\"");
         assertThat(text(put("schlüssel", "€".repeat(1000)))).isEqualTo("put schlüssel " + "€".repeat(24) + "…");
+        String family = "👨‍👩‍👧‍👦";
+        assertThat(text(put("k".repeat(40) + "1", family.repeat(25))))
+                .isEqualTo("put " + "k".repeat(40) + "1 " + family.repeat(24) + "…");
+        assertThat(text(put("a\u200db", "\u200d"))).isEqualTo("put a\\u200db \\u200d");
         assertThat(text(put("a\nb", "\u202eabc"))).isEqualTo("put a\\x0ab \\u202eabc");
         assertThat(text(PutRequest.newBuilder().setKey(ByteString.copyFrom(new byte[] {'k', (byte) 0xff, 0}))))
                 .isEqualTo("put k\\xff\\x00 \"\"");

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -14,11 +13,14 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -35,6 +37,16 @@ public final class LoopbackServer implements AutoCloseable {
     /** With any port, because a tunnel may forward another one. */
     private static final Pattern LOCAL = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d+)?");
 
+    private static final int QUICK_MILLIS = 100;
+
+    /** Browsers let a hidden page ask only once a minute. */
+    private static final int KEPT_MINUTES = 3;
+
+    /** The result of a command, with a status of HTTP. */
+    public record Reply(int status, String text) {}
+
+    private final Map<String, CompletableFuture<Reply>> pending = new ConcurrentHashMap<>();
+    private final AtomicLong lastTicket = new AtomicLong();
     private final String root;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool(
@@ -120,20 +132,41 @@ public final class LoopbackServer implements AutoCloseable {
         }
     }
 
-    /** Sends lines as server-sent events, until they are no longer wanted or the page is closed. */
-    public static void sendEvents(HttpExchange exchange, BlockingQueue<String> events, BooleanSupplier areWanted)
-            throws IOException, InterruptedException {
-        exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
-        exchange.sendResponseHeaders(200, 0);
-        var out = new BufferedOutputStream(exchange.getResponseBody());
-        while (areWanted.getAsBoolean()) {
-            String event = events.poll(1, TimeUnit.SECONDS);
-            // Only a write notices that the page was closed.
-            out.write((event == null ? ":\n\n" : "data:" + event + "\n\n").getBytes(UTF_8));
-            if (events.isEmpty()) {
-                out.flush();
+    /**
+     * Executes a command and sends its reply. With the query {@code poll}, a slow one gets status 202 and a ticket for {@link
+     * #sendReply} instead, because a few waiting requests would take all connections of a browser.
+     */
+    public void execute(HttpExchange exchange, Supplier<Reply> command) throws IOException {
+        var reply = CompletableFuture.supplyAsync(command, threads)
+                .exceptionally(failure -> new Reply(500, "the command has failed: " + failure.getCause()));
+        if ("poll".equals(exchange.getRequestURI().getRawQuery())) {
+            String ticket = Long.toString(lastTicket.incrementAndGet());
+            Reply first = reply.copy()
+                    .completeOnTimeout(new Reply(202, ticket), QUICK_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+            if (first.status() == 202) {
+                pending.put(ticket, reply);
+                var _ = reply.thenRunAsync(
+                        () -> pending.remove(ticket),
+                        CompletableFuture.delayedExecutor(KEPT_MINUTES, TimeUnit.MINUTES));
             }
+            send(exchange, first);
+        } else {
+            send(exchange, reply.join());
         }
+    }
+
+    /** Answers a request whose query is a ticket of {@link #execute}: with the command's reply, or again with status 202. */
+    public void sendReply(HttpExchange exchange) throws IOException {
+        String ticket = String.valueOf(exchange.getRequestURI().getRawQuery());
+        var reply = pending.get(ticket);
+        send(
+                exchange,
+                reply == null ? new Reply(404, "the answer is no longer kept") : reply.getNow(new Reply(202, ticket)));
+    }
+
+    private static void send(HttpExchange exchange, Reply reply) throws IOException {
+        send(exchange, reply.status(), TEXT, reply.text());
     }
 
     /** Stops at once; a page in transit may be cut off. */

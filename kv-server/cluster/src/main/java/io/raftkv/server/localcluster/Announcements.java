@@ -1,5 +1,6 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.common.ProgressDeadline;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the progress of a starting cluster: each server when it is ready, the leader, and example commands. Called
@@ -40,11 +42,14 @@ final class Announcements {
     /** How long a start may show no progress before the reason is printed. */
     private static final Duration SILENCE = Duration.ofSeconds(6);
 
-    private final List<LocalMember> members;
+    private static final Duration FOR_STRAGGLERS = ProgressDeadline.scale(Duration.ofSeconds(15));
+
+    private List<LocalMember> members;
     private final PrintStream out;
     private final WaitPolicy timeout;
     private final long startNanos = System.nanoTime();
     private final Set<LocalMember> ready = new HashSet<>();
+    private @Nullable ProgressDeadline forStragglers;
     private boolean complete;
     private Set<LocalMember> answering = Set.of();
     private long progressNanos = startNanos;
@@ -58,9 +63,15 @@ final class Announcements {
 
     /** Prints what has changed since the last call. */
     void update(ClusterView view) {
+        update(view, LocalClusterState.inThisProcess(members));
+    }
+
+    /** The same for servers that have processes of their own, and may have ended. */
+    void update(ClusterView view, LocalClusterState state) {
         if (complete) {
             return;
         }
+        members = state.members();
         var statuses = view.ask();
         answering = statuses.keySet();
         for (var member : statuses.keySet()) {
@@ -70,7 +81,10 @@ final class Announcements {
             }
         }
         var leader = ClusterView.leader(statuses);
-        if (leader.isPresent() && ready.size() == members.size()) {
+        var starting = members.stream()
+                .filter(member -> !ready.contains(member) && state.isAlive(member))
+                .toList();
+        if (leader.isPresent() && (starting.isEmpty() || hasWaitedFor(starting, state))) {
             complete = true;
             out.printf(
                     Locale.ROOT,
@@ -78,8 +92,24 @@ final class Announcements {
                     leader.get().getKey().name(),
                     leader.get().getValue().term(),
                     elapsed());
+            members.stream()
+                    .filter(member -> !ready.contains(member) || !state.isAlive(member))
+                    .forEach(member -> out.println("the cluster runs without " + member.name() + ", which "
+                            + (state.isAlive(member) ? "does not answer yet" : "has died")));
             printWhatToTry();
         }
+    }
+
+    /** A majority is a running cluster, so the others are awaited only while they work. */
+    private boolean hasWaitedFor(List<LocalMember> starting, LocalClusterState state) {
+        if (forStragglers == null) {
+            forStragglers = new ProgressDeadline(
+                    FOR_STRAGGLERS,
+                    () -> starting.stream()
+                            .flatMap(member -> state.process(member).stream())
+                            .anyMatch(LocalProcess::isBusy));
+        }
+        return forStragglers.hasPassed();
     }
 
     /** If the start has stalled, prints the reason, unless that is the same as last time. */
@@ -101,7 +131,7 @@ final class Announcements {
         }
     }
 
-    /** Whether all servers are ready and there is a leader, and this was printed. */
+    /** Whether there is a leader and no server is still awaited, and this was printed. */
     boolean isComplete() {
         return complete;
     }

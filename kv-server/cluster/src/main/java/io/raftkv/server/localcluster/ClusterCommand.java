@@ -7,16 +7,20 @@ import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.observe.Version;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -32,6 +36,7 @@ import picocli.CommandLine.ScopeType;
                         + " their data. Use the subcommands from another terminal; N is a server's name or number, such as"
                         + " n2 or 2, or the word leader or follower.",
         synopsisSubcommandLabel = "[COMMAND]",
+        versionProvider = Version.class,
         sortOptions = false,
         usageHelpAutoWidth = true)
 public final class ClusterCommand implements Callable<Integer> {
@@ -111,6 +116,10 @@ public final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, scope = ScopeType.INHERIT, description = "Print this help.")
     private boolean help;
 
+    @SuppressWarnings("unused")
+    @Option(names = "--version", versionHelp = true, description = "Print the version.")
+    private boolean version;
+
     private ClusterCommand() {}
 
     /** Runs the command line. Exits with 0, or with 2 and a one-line error message. */
@@ -123,6 +132,8 @@ public final class ClusterCommand implements Callable<Integer> {
                 .setExecutionExceptionHandler((failure, command, result) -> {
                     if (failure instanceof StartRefusedException) {
                         return refuse(failure.getMessage());
+                    } else if (failure instanceof UncheckedIOException trouble) {
+                        return refuse("cannot use the cluster's files: " + FileTrouble.reason(trouble.getCause()));
                     }
                     throw failure;
                 });
@@ -211,15 +222,17 @@ public final class ClusterCommand implements Callable<Integer> {
     @Command(description = "Shows the process, role and log of each server, and the faults in force.")
     int status(@Option(names = "--json", description = "Print them as JSON.") boolean isJson) {
         var state = cluster().state();
-        if (isJson) {
-            out.println(SupervisorFile.ofRunning(dataDir)
-                    .map(supervisor -> supervisor.send(List.of("status")))
-                    .orElseGet(() -> StatusTable.json(state, cluster().statuses(), "", List.of())));
+        var supervisor = SupervisorFile.ofRunning(dataDir)
+                .filter(running -> !running.process().isPaused());
+        if (supervisor.isPresent()) {
+            out.println(supervisor.get().send(List.of(isJson ? "status" : "status-table")));
             return OK;
         }
-        StatusTable.print(state, cluster().statuses(), out);
-        if (SupervisorFile.read(dataDir).isPresent() && state.members().stream().anyMatch(state::isAlive)) {
-            supervisor().send(List.of("faults")).lines().forEach(out::println);
+        out.println(isJson ? StatusTable.json(cluster(), "", List.of()) : StatusTable.text(cluster()));
+        if (!isJson
+                && SupervisorFile.read(dataDir).isPresent()
+                && state.members().stream().anyMatch(state::isAlive)) {
+            var _ = supervisor(); // says why the servers have no links
         }
         return OK;
     }
@@ -334,28 +347,57 @@ public final class ClusterCommand implements Callable<Integer> {
 
     private SupervisorFile supervisor() {
         var state = cluster().state();
-        return SupervisorFile.ofRunning(dataDir)
-                .orElseThrow(
-                        () -> new StartRefusedException(
-                                state.members().stream().noneMatch(state::isAlive)
-                                        ? "the cluster in " + dataDir + " is not running; start it first"
-                                        : SupervisorFile.read(dataDir).isPresent()
-                                                ? "the process that carried the links between the servers has ended; stop the cluster, and start it again"
-                                                : "this cluster has no page and no faults of links; stop it, and start it without --plain and --in-process"));
+        var supervisor = SupervisorFile.ofRunning(dataDir);
+        if (supervisor.isPresent() && supervisor.get().process().isPaused()) {
+            throw new StartRefusedException("the process that carries the links between the servers is suspended;"
+                    + " resume it with 'fg' in its terminal, or with: kill -CONT "
+                    + supervisor.get().process().pid());
+        }
+        return supervisor.orElseThrow(
+                () -> state.members().stream().noneMatch(state::isAlive)
+                        ? cluster().notRunning()
+                        : new StartRefusedException(
+                                SupervisorFile.read(dataDir).isPresent()
+                                        ? "the process that carried the links between the servers has ended; stop the cluster, and start it again"
+                                        : "this cluster has no page and no faults of links; stop it, and start it without --plain and --in-process"));
     }
 
     /** A supervisor must know what happens to a server, and gives it its environment. */
     private int control(String verb, String server) {
-        out.println(SupervisorFile.ofRunning(dataDir)
-                .map(supervisor -> supervisor.send(List.of(verb, server)))
-                .orElseGet(() -> cluster().control(verb, server)));
+        return control(List.of(verb, server), () -> cluster().control(verb, server));
+    }
+
+    private int control(List<String> words, Supplier<String> withoutSupervisor) {
+        boolean isSupervised = SupervisorFile.ofRunning(dataDir).isPresent()
+                || (SupervisorFile.read(dataDir).isPresent()
+                        && !Set.of("kill", "pause", "resume").contains(words.getFirst()));
+        out.println(isSupervised ? supervisor().send(words) : withoutSupervisor.get());
         return OK;
+    }
+
+    @Command(description = "Adds a server, which is a learner until it has caught up, and waits until it votes.")
+    int add() {
+        return control(
+                List.of("add"),
+                () -> new Membership(cluster())
+                        .add(LocalLayout.spare(cluster().state().members()))
+                        .get());
+    }
+
+    @Command(description = "Removes a member from the cluster, and stops its server.")
+    int remove(@Parameters(paramLabel = "N") String server) {
+        return control(List.of("remove", server), () -> new Membership(cluster()).remove(server));
     }
 
     @Command(description = "Stops all servers and keeps their data.")
     int stop() {
         var state = cluster().state();
         boolean wasRunning = state.members().stream().anyMatch(state::isAlive);
+        if (SupervisorFile.ofRunning(dataDir).isEmpty()
+                && !state.members().stream().allMatch(state::isAlive)) {
+            var _ = new Membership(cluster())
+                    .refresh(); // nobody has watched whether a server has ended because it was removed
+        }
         cluster().stop();
         out.println(
                 wasRunning
@@ -406,7 +448,11 @@ public final class ClusterCommand implements Callable<Integer> {
         }
         boolean chosen = size != null || basePort != null;
         var members = existing.get().members();
-        if (chosen && (freePorts ? members.size() != wantedSize : !members.equals(wanted))) {
+        boolean isSame = members.stream()
+                .map(LocalMember::endpoint)
+                .toList()
+                .equals(wanted.stream().map(LocalMember::endpoint).toList());
+        if (chosen && (freePorts ? members.size() != wantedSize : !isSame)) {
             throw new StartRefusedException("--data-dir " + dataDir + " contains a cluster of " + members.size()
                     + " servers with first port " + members.getFirst().clientPort()
                     + "; omit --size and --base-port to start it, or choose another --data-dir");

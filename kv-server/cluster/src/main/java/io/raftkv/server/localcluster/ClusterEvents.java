@@ -24,24 +24,32 @@ final class ClusterEvents {
 
     private final ProcessCluster cluster;
     private final PrintStream out;
-    private final Map<LocalMember, LogTail> logs = new LinkedHashMap<>();
+    private final Map<String, LogTail> logs = new LinkedHashMap<>();
     private final Map<LocalMember, LocalProcess> alive = new HashMap<>();
+
+    /** The last process of each server, even if it has ended before it was first seen. */
+    private final Map<LocalMember, LocalProcess> latest = new HashMap<>();
 
     private final @Nullable Supervisor supervisor;
     private boolean logsShown;
+
+    /** As of the last step. */
+    private volatile LocalClusterState state;
 
     /** Must be created before the servers start, to see all their log lines. */
     ClusterEvents(ProcessCluster cluster, List<LocalMember> members, @Nullable Supervisor supervisor, PrintStream out) {
         this.supervisor = supervisor;
         this.cluster = cluster;
         this.out = out;
-        members.forEach(member -> logs.put(member, new LogTail(member.logFile(cluster.directory()))));
+        this.state = LocalClusterState.stopped(members);
+        members.forEach(member -> logs.put(member.name(), new LogTail(member.logFile(cluster.directory()))));
     }
 
     /** Records the running processes, to detect when one of them ends. */
     void begin() {
-        var state = cluster.state();
+        state = cluster.state();
         state.members().forEach(member -> state.process(member).ifPresent(process -> alive.put(member, process)));
+        latest.putAll(alive);
     }
 
     /**
@@ -56,27 +64,56 @@ final class ClusterEvents {
     void step() throws InterruptedException {
         Thread.sleep(STEP_MILLIS);
         tellNewLines();
-        var state = cluster.state();
+        var before = state.members();
+        state = cluster.state();
+        for (var member : before) {
+            if (!state.members().contains(member)) {
+                alive.remove(member);
+                out.println(member.name() + " is removed from the cluster");
+            }
+        }
         for (var member : state.members()) {
+            followLog(member);
             var watched = alive.get(member);
             if (watched != null && !watched.isAlive()) {
                 alive.remove(member);
                 tellNewLines();
-                if (state.process(member).equals(Optional.of(watched))
-                        && (supervisor == null || !supervisor.explainsEndOf(member))
-                        // explainsEndOf waits for a restart in progress, so the file may have changed.
-                        && cluster.state().process(member).equals(Optional.of(watched))) {
-                    out.println(
-                            member.name() + " died (pid " + watched.pid() + "); its last line: " + lastLine(member));
+                if (state.process(member).equals(Optional.of(watched))) {
+                    explainEnd(member, watched);
                 }
             }
             var current = state.process(member);
-            if (current.isPresent() && current.get().isAlive() && !current.get().equals(alive.get(member))) {
+            if (current.isPresent() && !current.equals(Optional.ofNullable(latest.put(member, current.get())))) {
                 alive.put(member, current.get());
-                out.println(member.name() + " is running again (pid "
+                out.println(member.name() + (before.contains(member) ? " is running again" : " starts") + " (pid "
                         + current.get().pid() + ")");
             }
         }
+    }
+
+    private synchronized void followLog(LocalMember member) {
+        logs.computeIfAbsent(member.name(), _ -> new LogTail(member.logFile(cluster.directory())));
+    }
+
+    private void explainEnd(LocalMember member, LocalProcess process) {
+        if (supervisor != null && supervisor.explainsEndOf(member, process)) {
+            return;
+        }
+        var membership = new Membership(cluster);
+        if (lastLine(member).contains("was removed from the cluster")) {
+            membership.forget(member, state);
+        } else if (logsShown) {
+            var _ = membership.refresh();
+        }
+        if (cluster.state().process(member).equals(Optional.of(process))) {
+            out.println(member.name() + " died (pid " + process.pid() + "); its last line: "
+                    + cluster.withLocalAdvice(member.name(), lastLine(member)));
+        }
+    }
+
+    /** The servers and their processes, as of the last step. It is still known if the cluster's file is not. */
+    LocalClusterState state() {
+        return state;
     }
 
     /** Whether the cluster was stopped on purpose. */
@@ -84,21 +121,32 @@ final class ClusterEvents {
         return cluster.state().processes().isEmpty();
     }
 
-    /** Whether no server is running. */
-    boolean isDead() {
-        return alive.isEmpty();
+    /** Whether so many servers have died that the others cannot elect a leader. Asks them, because some may have been removed. */
+    boolean lacksMajority() {
+        if (alive.size() == state.members().size()) {
+            return false;
+        }
+        var running = state.members().stream().filter(alive::containsKey).toList();
+        var list = MemberList.ask(running, state.members());
+        var voters =
+                list.members().stream().filter(member -> !member.getLearner()).toList();
+        long dead = state.members().stream()
+                .filter(server -> !running.contains(server)
+                        && list.find(server).filter(voters::contains).isPresent())
+                .count();
+        return running.isEmpty() || (dead > 0 && 2 * dead >= voters.size());
     }
 
     private synchronized String lastLine(LocalMember member) {
-        return Objects.requireNonNull(logs.get(member)).lastLine();
+        return Objects.requireNonNull(logs.get(member.name())).lastLine();
     }
 
     /** Prints what the servers have logged so far. Unlike {@link #step}, any thread may call it. */
     synchronized void tellNewLines() {
-        logs.forEach((member, log) -> log.newLines().stream()
+        logs.forEach((name, log) -> log.newLines().stream()
                 .filter(line -> logsShown && LogTail.isImportant(line))
                 .filter(line -> supervisor == null || !TOLD_BETTER.matcher(line).find())
-                .forEach(line ->
-                        out.println(member.name() + "| " + (supervisor == null ? line : supervisor.withNames(line)))));
+                .map(line -> cluster.withLocalAdvice(name, line))
+                .forEach(line -> out.println(name + "| " + (supervisor == null ? line : supervisor.withNames(line)))));
     }
 }

@@ -1,11 +1,16 @@
 package io.raftkv.server.localcluster;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -13,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +35,7 @@ final class ClusterFile {
             @Nullable String name,
             @Nullable Integer clientPort,
             @Nullable Integer peerPort,
+            boolean joins,
             @Nullable Long pid,
             @Nullable Long startedAt) {}
 
@@ -79,6 +86,30 @@ final class ClusterFile {
         }
     }
 
+    /**
+     * Changes the file, if it exists, while no other thread or process does.
+     *
+     * @return the state before the change
+     */
+    Optional<LocalClusterState> update(UnaryOperator<LocalClusterState> change) {
+        synchronized (ClusterFile.class) {
+            try (var channel = FileChannel.open(directory.resolve("cluster.lock"), CREATE, WRITE);
+                    var _ = channel.lock()) {
+                var before = read();
+                before.map(change).ifPresent(this::write);
+                return before;
+            } catch (NoSuchFileException deleted) {
+                return Optional.empty();
+            } catch (IOException e) {
+                throw cannotWrite(e);
+            }
+        }
+    }
+
+    private StartRefusedException cannotWrite(IOException e) {
+        return new StartRefusedException("--data-dir " + directory + " cannot be written: " + FileTrouble.reason(e), e);
+    }
+
     /** Replaces the file. */
     void write(LocalClusterState state) {
         try {
@@ -87,8 +118,7 @@ final class ClusterFile {
             Files.writeString(next, print(state));
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw new StartRefusedException(
-                    "--data-dir " + directory + " cannot be written: " + FileTrouble.reason(e), e);
+            throw cannotWrite(e);
         }
     }
 
@@ -98,12 +128,27 @@ final class ClusterFile {
         for (var entry : required(content.members())) {
             var member = required(entry);
             var name = required(member.name());
-            members.add(new LocalMember(name, required(member.clientPort()), required(member.peerPort())));
+            if (!name.matches("n[1-9]\\d{0,4}")) {
+                throw new JsonParseException("no name of a server");
+            }
+            members.add(new LocalMember(name, port(member.clientPort()), port(member.peerPort()), member.joins()));
             if (member.pid() != null) {
                 processes.put(name, new LocalProcess(member.pid(), required(member.startedAt())));
             }
         }
+        if (members.isEmpty()
+                || members.stream().map(LocalMember::name).distinct().count() < members.size()) {
+            throw new JsonParseException("no list of servers");
+        }
         return new LocalClusterState(members, processes);
+    }
+
+    private static int port(@Nullable Integer given) {
+        int port = required(given);
+        if (port < 1 || port > LocalLayout.MAX_PORT) {
+            throw new JsonParseException("no port");
+        }
+        return port;
     }
 
     private static <T> T required(@Nullable T value) {
@@ -125,6 +170,6 @@ final class ClusterFile {
                 .map(running -> ", \"pid\": " + running.pid() + ", \"startedAt\": " + running.startedAt())
                 .orElse("");
         return "    {\"name\": \"" + member.name() + "\", \"clientPort\": " + member.clientPort() + ", \"peerPort\": "
-                + member.peerPort() + process + "}";
+                + member.peerPort() + (member.joins() ? ", \"joins\": true" : "") + process + "}";
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.server.localcluster;
 
 import io.raftkv.common.ProgressDeadline;
+import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.localcluster.live.ElectionProgress;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -59,17 +60,16 @@ final class Foreground {
         var watch = new ClusterEvents(cluster, members, supervisor, out);
         cluster.start(members);
         watch.begin();
-        stopAtExit(cluster::stop);
+        stopAtExit(() -> stop(cluster, watch));
         var announcements = new Announcements(members, out, Announcements.WaitPolicy.ORDINARY);
         try (var view = new ClusterView(members)) {
             while (!watch.isStopped()) {
-                if (watch.isDead() && !announcements.isComplete()) {
-                    out.println("all servers failed to start");
+                if (!announcements.isComplete() && watch.lacksMajority()) {
                     ended = true;
-                    return FAILED;
+                    return noMajority(cluster);
                 }
                 if (!announcements.isComplete()) {
-                    announcements.update(view);
+                    announcements.update(view, watch.state());
                     if (announcements.isComplete()) {
                         watch.showLogs();
                         announcePage(cluster, supervisor);
@@ -80,12 +80,35 @@ final class Foreground {
                 }
                 watch.step();
             }
+        } catch (StartRefusedException lostFile) {
+            ended = true;
+            cluster.stop(watch.state());
+            throw new StartRefusedException(
+                    "the servers were stopped, because the cluster's file in " + cluster.directory()
+                            + " was deleted, moved or damaged while they ran",
+                    lostFile);
         }
         if (!stopping) {
             out.println("stopped by another terminal");
             ended = true;
         }
         return OK;
+    }
+
+    private static void stop(ProcessCluster cluster, ClusterEvents watch) {
+        try {
+            cluster.stop();
+        } catch (StartRefusedException lostFile) {
+            cluster.stop(watch.state());
+        }
+    }
+
+    private int noMajority(ProcessCluster cluster) {
+        cluster.stop();
+        out.println("too many servers have died to elect a leader, so the cluster was stopped; see their logs in "
+                + cluster.directory()
+                + ". To begin anew, delete that directory; to save data, see kv-server/docs/recovery.md");
+        return FAILED;
     }
 
     private void announcePage(ProcessCluster cluster, @Nullable Supervisor supervisor) {
@@ -156,11 +179,13 @@ final class Foreground {
         var deadline = cluster.newDeadline();
         try (var view = new ClusterView(members)) {
             while (!announcements.isComplete()) {
-                if (watch.isDead() || deadline.hasPassed()) {
+                if (watch.lacksMajority()) {
+                    return noMajority(cluster);
+                } else if (deadline.hasPassed()) {
                     return notReady(cluster);
                 }
-                announcements.update(view);
                 watch.step();
+                announcements.update(view, watch.state());
             }
         }
         return keepsRunning(cluster);

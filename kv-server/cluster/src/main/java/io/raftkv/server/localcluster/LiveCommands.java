@@ -5,18 +5,19 @@ import io.raftkv.common.FlagDuration;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.faults.ClockPage;
 import io.raftkv.server.localcluster.live.LiveTrace;
+import io.raftkv.server.proto.PeerMember;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,30 +39,38 @@ final class LiveCommands {
             Map.entry("resume", 1),
             Map.entry("restart", 1),
             Map.entry("rebuild", 1),
+            Map.entry("add", 0),
+            Map.entry("remove", 1),
             Map.entry("slow", 2),
             Map.entry("clock", 2));
 
     private final ProcessCluster cluster;
+    private final List<LocalMember> possible;
     private final LocalNetwork network;
     private final SlowMotion slowMotion;
     private final LocalClients clients;
     private final LiveTrace trace;
     private final PrintStream terminal;
-    private final Set<String> paused = ConcurrentHashMap.newKeySet();
-    private final Set<String> killed = new HashSet<>();
+
+    /** The processes that a command has ended, or is about to end. */
+    private final Set<LocalProcess> endedOnPurpose = ConcurrentHashMap.newKeySet();
+
     private final Map<String, Duration> jumps = new ConcurrentSkipListMap<>();
 
     /** The servers that were paused during a {@code heal}, and whose clocks are repaired when they resume. */
-    private final Set<String> missedHeal = new HashSet<>();
+    private final Set<String> missedHeal = ConcurrentHashMap.newKeySet();
 
+    /** @param possible the members and the servers that can be added */
     LiveCommands(
             ProcessCluster cluster,
+            List<LocalMember> possible,
             LocalNetwork network,
             SlowMotion slowMotion,
             LocalClients clients,
             LiveTrace trace,
             PrintStream terminal) {
         this.cluster = cluster;
+        this.possible = possible;
         this.network = network;
         this.slowMotion = slowMotion;
         this.clients = clients;
@@ -73,7 +82,7 @@ final class LiveCommands {
      * Executes a command, and says what has happened.
      *
      * @param words a subcommand of {@code cluster} with its arguments; or {@code put N KEY VALUE}, {@code get N KEY},
-     *     {@code get-serializable N KEY}, {@code fill N}, {@code slow-motion on|off}, {@code faults} or {@code status}
+     *     {@code get-serializable N KEY}, {@code keys PREFIX}, {@code fill N}, {@code slow-motion on|off}, {@code faults} or {@code status-table}
      * @throws StartRefusedException if the command is wrong or impossible now
      */
     String execute(List<String> words) {
@@ -94,10 +103,25 @@ final class LiveCommands {
             case "endpoints" -> words.size() == 1 ? cluster.state().clientUrls() : endpointsOf(words.get(1));
             case "leader" -> awaitLeader().name();
             case "faults" -> (String.join("\n", faults()) + (slowMotion.isOn() ? "\nslow motion is on" : "")).strip();
-            case "status" ->
-                StatusTable.json(cluster.state(), cluster.statuses(), execute(List.of("faults")), activeFaults());
+            case "keys" -> clients.keys(cluster.state().active(), word(words, 1));
+            case "status" -> StatusTable.json(cluster, execute(List.of("faults")), activeFaults());
+            case "status-table" -> (StatusTable.text(cluster) + "\n" + execute(List.of("faults"))).strip();
+            // Faults can be injected and healed while these two wait.
+            case "add" -> beginToAdd().get();
+            case "remove" -> new Membership(cluster, endedOnPurpose::add).remove(word(words, 1));
             default -> inject(words);
         };
+    }
+
+    private synchronized Supplier<String> beginToAdd() {
+        return new Membership(cluster, endedOnPurpose::add).add(possible);
+    }
+
+    /** Must be called when a server is no longer in the cluster's file. */
+    void forget(LocalMember server) throws IOException {
+        jumps.remove(server.name());
+        missedHeal.remove(server.name());
+        trace.removed(server.name(), network.cuts());
     }
 
     /** One fault at a time, because each changes the cluster's file or the network. */
@@ -121,7 +145,10 @@ final class LiveCommands {
                 case "lose-response" ->
                     throw new StartRefusedException(
                             "there is no such client; first give it endpoints, as in: endpoints A");
-                case "isolate" -> partition(List.of(serverAndNoClient(words).name()), true);
+                case "isolate" -> {
+                    requireAllLinks();
+                    yield partition(List.of(serverAndNoClient(words).name()), true);
+                }
                 case "partition" -> partition(words.subList(1, words.size()), true);
                 case "partition-one-way" -> partition(words.subList(1, words.size()), false);
                 case "slow" -> slow(serverAndNoClient(words), word(words, 2));
@@ -202,17 +229,25 @@ final class LiveCommands {
 
     private boolean hasMajority(Map.Entry<LocalMember, LocalStatus> leader, Map<LocalMember, LocalStatus> statuses) {
         long term = leader.getValue().term();
+        var list = MemberList.ask(List.of(leader.getKey()), cluster.state().members());
         long supporters = statuses.entrySet().stream()
+                .filter(server -> list.find(server.getKey())
+                        .filter(member -> !member.getLearner())
+                        .isPresent())
                 .filter(server ->
                         server.getValue().hasLeader() && server.getValue().term() == term)
                 .filter(server -> network.connects(leader.getKey(), server.getKey()))
                 .count();
-        return 2 * supporters > cluster.state().members().size();
+        return 2 * supporters
+                > list.members().stream().filter(member -> !member.getLearner()).count();
     }
 
     /** Like {@link #execute}, but for a test: a role waits for an election, and a start for its server. */
     String executeAndWait(List<String> words) {
         String verb = words.getFirst();
+        if (Set.of("add", "remove").contains(verb)) {
+            var _ = awaitLeader();
+        }
         if (words.size() < 2 || Set.of("resume", "endpoints").contains(verb)) {
             return execute(words);
         }
@@ -256,6 +291,7 @@ final class LiveCommands {
     }
 
     private String partition(List<String> groupsInWords, boolean isBothWays) throws IOException {
+        requireAllLinks();
         var groups = groups(groupsInWords);
         var first = groups.getFirst();
         var others = groups.stream().skip(1).flatMap(List::stream).toList();
@@ -268,6 +304,24 @@ final class LiveCommands {
         }
         return announce(names(first) + (first.size() == 1 ? " is" : " are") + " cut off from " + names(others)
                 + (groups.size() > 2 ? ", and these groups from each other" : ""));
+    }
+
+    /** A member whose server somebody else has started does not connect through the proxy. */
+    private void requireAllLinks() {
+        var own = cluster.state().members().stream().map(LocalMember::name).toList();
+        if (own.containsAll(trace.members())) {
+            return; // without a question to the servers, which a paused one would delay
+        }
+        new Membership(cluster)
+                .refresh().outside(cluster.state().members()).stream()
+                        .filter(PeerMember::getStarted)
+                        .map(MemberList::nameOf)
+                        .findFirst()
+                        .ifPresent(name -> {
+                            throw new StartRefusedException("the links of " + name
+                                    + " cannot be disturbed, because this command has not started it; replace it with '"
+                                    + cluster.command("remove " + name) + "' and 'add'");
+                        });
     }
 
     /** At least two groups: if there is only one, all other servers are the second. */
@@ -314,6 +368,7 @@ final class LiveCommands {
 
     private String slow(LocalMember server, String text) throws IOException {
         Duration delay = duration(text, LONGEST_DELAY, "a delay of up to 1m, such as 200ms");
+        requireAllLinks();
         network.slow(server, delay);
         return announce("messages from and to " + server.name() + " take " + delay.toMillis() + " ms longer");
     }
@@ -329,7 +384,7 @@ final class LiveCommands {
     private String jump(LocalMember server, String text) throws IOException {
         Duration size = duration(text.replaceFirst("^[+-]", ""), LONGEST_JUMP, "up to a year, such as +30s or -2s");
         Duration by = text.startsWith("-") ? size.negated() : size;
-        if (paused.contains(server.name())) {
+        if (cluster.state().isPaused(server)) {
             throw new StartRefusedException(server.name() + " is paused; resume it first");
         }
         ClusterView.post(server, ClockPage.PATH + "?jump=" + by.toNanos());
@@ -356,7 +411,7 @@ final class LiveCommands {
     private String heal() throws IOException {
         network.heal();
         for (String name : List.copyOf(jumps.keySet())) {
-            if (paused.contains(name)) {
+            if (cluster.state().isPaused(cluster.member(name))) {
                 missedHeal.add(name);
             } else if (cluster.state().isAlive(cluster.member(name))) {
                 healClock(cluster.member(name));
@@ -372,31 +427,36 @@ final class LiveCommands {
     }
 
     private String control(String verb, String name) throws IOException {
-        String server = cluster.targetOf(verb, name).name();
-        if (verb.equals("resume") && paused.contains(server)) {
+        LocalMember member = cluster.targetOf(verb, name);
+        String server = member.name();
+        var before = cluster.state();
+        if (verb.equals("resume") && before.isPaused(member)) {
             announce(server + " is resumed"); // before its next step
         }
-        String result = cluster.control(verb, server);
-        if (verb.equals("pause")) {
-            paused.add(server);
-            announce(server + " is paused");
-            return result;
-        }
-        paused.remove(server);
-        if (missedHeal.remove(server) && verb.equals("resume")) {
-            healClock(cluster.member(server));
-        }
-        if (!verb.equals("resume")) {
+        Runnable whenDown = () -> {
+            before.process(member).ifPresent(endedOnPurpose::add);
             jumps.remove(server);
-            slowMotion.clockWasReset(cluster.member(server));
-            killed.remove(server);
-            if (verb.equals("kill")) {
-                killed.add(server);
-                trace.stopped(server, "is killed");
-                terminal.println(server + " is killed");
-            } else {
-                trace.fault(server + " is started again", network.cuts());
+            missedHeal.remove(server);
+            slowMotion.clockWasReset(member);
+            try {
+                trace.stopped(server, verb.equals("kill") ? "is killed" : "is stopped");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
+        };
+        String result = cluster.control(verb, server, whenDown);
+        switch (verb) {
+            case "pause" -> announce(server + " is paused");
+            case "resume" -> {
+                if (missedHeal.remove(server)) {
+                    healClock(member);
+                }
+            }
+            case "kill" -> {
+                whenDown.run();
+                terminal.println(server + " is killed");
+            }
+            default -> trace.fault(server + " is started again", network.cuts());
         }
         return result;
     }
@@ -407,14 +467,14 @@ final class LiveCommands {
         return sentence;
     }
 
-    /** Whether the last command for this server has killed it. Waits for a command in progress. */
-    synchronized boolean hasKilled(LocalMember server) {
-        return killed.contains(server.name());
-    }
-
-    /** The names of the servers that are frozen. */
-    List<String> paused() {
-        return paused.stream().sorted().toList();
+    /** Whether a command has ended this process; if not, tells the pages of its end. Waits for a command in progress. */
+    synchronized boolean hasEnded(LocalMember server, LocalProcess process) throws IOException {
+        if (endedOnPurpose.remove(process)) {
+            return true;
+        } else if (cluster.state().process(server).equals(Optional.of(process))) {
+            trace.stopped(server.name(), "has stopped");
+        }
+        return false;
     }
 
     /** The faults of links and clocks that are in force, in words. */

@@ -1,5 +1,7 @@
 package io.raftkv.server.localcluster;
 
+import com.google.gson.Gson;
+import com.google.protobuf.ByteString;
 import io.raftkv.client.Get;
 import io.raftkv.client.GetResult;
 import io.raftkv.client.KeyRange;
@@ -14,7 +16,7 @@ import io.raftkv.server.state.RequestText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,33 +27,43 @@ import java.util.stream.IntStream;
 final class LocalClients implements AutoCloseable {
 
     /** The keys in an overview. */
-    private static final int MAX_KEYS = 12;
+    private static final int MAX_KEYS = 50;
+
+    /** Of a longer key or value, an overview has only the beginning. */
+    private static final int LONGEST_IN_OVERVIEW = 400;
+
+    /** A server reads its own state at once, or is too busy to be shown. */
+    private static final Duration OVERVIEW_TIMEOUT = Duration.ofSeconds(2);
 
     private static final int PUTS_AT_ONCE = 100;
 
     /**
-     * The first keys of a server's store.
+     * The first keys in the servers' stores.
      *
-     * @param pairs keys and values, shortened and escaped
-     * @param count of all keys
-     * @param trouble why they could not be read; otherwise empty
+     * @param troubles by server, why its keys could not be read; empty if they could
+     * @param count of the keys at the server that has the most
      */
-    record Keys(List<List<String>> pairs, long count, String trouble) {}
+    private record Overview(Map<String, String> troubles, List<Row> rows, long count) {}
+
+    /** @param values by server, without those that lack the key */
+    private record Row(String key, Map<String, String> values) {}
 
     private record ClientSettings(String endpoint, Duration timeout) {}
 
     private final Supplier<Duration> timeout;
     private final Map<ClientSettings, KvClient> clients = new ConcurrentHashMap<>();
-    private final Map<String, Keys> keys = new ConcurrentHashMap<>();
-    private final Set<LocalMember> asked = ConcurrentHashMap.newKeySet();
 
     LocalClients(Supplier<Duration> timeout) {
         this.timeout = timeout;
     }
 
     private KvClient at(LocalMember server) {
+        return at(server, timeout.get());
+    }
+
+    private KvClient at(LocalMember server, Duration limit) {
         return clients.computeIfAbsent(
-                new ClientSettings(server.endpoint(), timeout.get()),
+                new ClientSettings(server.endpoint(), limit),
                 settings -> new KvClient(KvClientConfig.of(settings.endpoint()).requestTimeout(settings.timeout())));
     }
 
@@ -66,13 +78,20 @@ final class LocalClients implements AutoCloseable {
         }
     }
 
-    /** Says what the client was told. */
+    /**
+     * The whole value.
+     *
+     * @throws StartRefusedException if there is none, so that no value can be mistaken for that
+     */
     String get(LocalMember server, String key, Get.Consistency consistency) {
         try {
             KeyValue pair = at(server).get(Get.of(key).consistency(consistency)).first();
-            return pair == null ? "there is no such key" : RequestText.word(pair.value());
+            if (pair == null) {
+                throw new StartRefusedException("there is no such key");
+            }
+            return RequestText.readable(pair.value(), Integer.MAX_VALUE);
         } catch (KvException | IllegalArgumentException failed) {
-            return "no answer: " + failed.getMessage();
+            throw new StartRefusedException("no answer: " + failed.getMessage(), failed);
         }
     }
 
@@ -91,32 +110,42 @@ final class LocalClients implements AutoCloseable {
         }
     }
 
-    /** Begins to read a server's own state, which adds no step to Raft, unless such a read is in progress. */
-    void refreshKeys(LocalMember server) {
-        if (asked.add(server)) {
-            var first = Get.of(KeyRange.all()).limit(MAX_KEYS).consistency(Get.Consistency.SERIALIZABLE);
-            var _ = at(server).getAsync(first).whenComplete((result, failure) -> {
-                keys.put(server.name(), failure == null ? keysOf(result) : new Keys(List.of(), 0, reason(failure)));
-                asked.remove(server);
-            });
+    /** An {@link Overview} of the keys with this prefix, as JSON. Each server reads its own state, which adds no step to Raft. */
+    String keys(List<LocalMember> servers, String prefix) {
+        var first = Get.of(KeyRange.prefix(prefix)).limit(MAX_KEYS).consistency(Get.Consistency.SERIALIZABLE);
+        var answers = new TreeMap<String, CompletableFuture<GetResult>>();
+        servers.forEach(server ->
+                answers.put(server.name(), at(server, OVERVIEW_TIMEOUT).getAsync(first)));
+        var troubles = new TreeMap<String, String>();
+        var values = new TreeMap<ByteString, Map<String, String>>(ByteString.unsignedLexicographicalComparator());
+        long count = 0;
+        for (var answer : answers.entrySet()) {
+            try {
+                GetResult result = answer.getValue().join();
+                troubles.put(answer.getKey(), "");
+                count = Math.max(count, result.count());
+                result.pairs()
+                        .forEach(pair -> values.computeIfAbsent(pair.key(), _ -> new TreeMap<>())
+                                .put(answer.getKey(), inOverview(pair.value())));
+            } catch (CompletionException failed) {
+                troubles.put(answer.getKey(), reason(failed));
+            }
         }
+        var rows = values.entrySet().stream()
+                .limit(MAX_KEYS)
+                .map(row -> new Row(inOverview(row.getKey()), row.getValue()))
+                .toList();
+        return new Gson().toJson(new Overview(troubles, rows, count));
     }
 
-    private static Keys keysOf(GetResult result) {
-        var pairs = result.pairs().stream()
-                .map(pair -> List.of(RequestText.word(pair.key()), RequestText.word(pair.value())))
-                .toList();
-        return new Keys(pairs, result.count(), "");
+    private static String inOverview(ByteString bytes) {
+        String text = RequestText.readable(bytes, LONGEST_IN_OVERVIEW);
+        return bytes.size() > LONGEST_IN_OVERVIEW && text.endsWith("…") ? text + " (" + bytes.size() + " bytes)" : text;
     }
 
     private static String reason(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
         return String.valueOf((cause == null ? failure : cause).getMessage());
-    }
-
-    /** By the name of the server, the result of its last {@link #refreshKeys}. */
-    Map<String, Keys> keys() {
-        return keys;
     }
 
     @Override

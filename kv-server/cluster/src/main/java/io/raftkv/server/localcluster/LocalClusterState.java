@@ -2,11 +2,13 @@ package io.raftkv.server.localcluster;
 
 import io.raftkv.server.config.StartRefusedException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The servers of a local cluster and their processes.
@@ -53,10 +55,28 @@ record LocalClusterState(List<LocalMember> members, Map<String, LocalProcess> pr
         return process(member).map(LocalProcess::isPaused).orElse(false);
     }
 
+    /** The servers that run and are not paused. */
+    List<LocalMember> active() {
+        return members.stream()
+                .filter(member -> isAlive(member) && !isPaused(member))
+                .toList();
+    }
+
+    /** The server may be a new one. */
     LocalClusterState with(LocalMember member, LocalProcess process) {
         var changed = new TreeMap<>(processes);
         changed.put(member.name(), process);
-        return new LocalClusterState(members, changed);
+        var all = Stream.concat(members.stream(), Stream.of(member))
+                .distinct()
+                .sorted(Comparator.comparingInt(LocalMember::number));
+        return new LocalClusterState(all.toList(), changed);
+    }
+
+    LocalClusterState without(LocalMember member) {
+        var changed = new TreeMap<>(processes);
+        changed.remove(member.name());
+        return new LocalClusterState(
+                members.stream().filter(other -> !other.equals(member)).toList(), changed);
     }
 
     /**

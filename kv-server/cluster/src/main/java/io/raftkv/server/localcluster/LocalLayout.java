@@ -6,14 +6,21 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Assigns ports to the servers of a local cluster. */
 final class LocalLayout {
 
-    private static final int MAX_PORT = 65535;
+    static final int MAX_PORT = 65535;
+
+    /** A cluster can grow to so many servers. */
+    static final int MAX_GROWN_SIZE = 7;
+
     private static final int CLIENT_PORT = 2379;
     private static final int STEP = 10_000;
 
@@ -23,7 +30,31 @@ final class LocalLayout {
     static List<LocalMember> likeEtcd(int size) {
         requireSize(size);
         return IntStream.rangeClosed(1, size)
-                .mapToObj(number -> member(number, number == 1 ? CLIENT_PORT : CLIENT_PORT + number * STEP))
+                .mapToObj(number -> member(number, portOfEtcd(number)))
+                .toList();
+    }
+
+    private static int portOfEtcd(int number) {
+        return number == 1 ? CLIENT_PORT : CLIENT_PORT + number * STEP;
+    }
+
+    /**
+     * The servers that can be added, ordered by number. They continue the pattern of the members' ports where these are free.
+     */
+    static List<LocalMember> spare(List<LocalMember> members) {
+        var first = members.getFirst();
+        IntUnaryOperator consecutive = number -> first.clientPort() + 2 * (number - first.number());
+        var pattern = Stream.<IntUnaryOperator>of(LocalLayout::portOfEtcd, consecutive)
+                .filter(ports ->
+                        members.stream().allMatch(member -> member.clientPort() == ports.applyAsInt(member.number())))
+                .findFirst();
+        return IntStream.rangeClosed(1, MAX_GROWN_SIZE)
+                .filter(number -> members.stream().noneMatch(member -> member.number() == number))
+                .mapToObj(number -> pattern.map(ports -> ports.applyAsInt(number))
+                        .filter(port -> port > 0 && port < MAX_PORT && isFree(port) && isFree(port + 1))
+                        .map(port -> member(number, port))
+                        .orElseGet(() -> new LocalMember("n" + number, FreePorts.pick(), FreePorts.pick()))
+                        .joining())
                 .toList();
     }
 
@@ -60,16 +91,22 @@ final class LocalLayout {
     }
 
     private static void requireFree(int port, String flag, LocalMember member, Path clusterDir) {
+        if (!isFree(port)) {
+            String other = Files.exists(clusterDir.resolve("cluster.json"))
+                    ? " and a --data-dir other than " + clusterDir
+                    : "";
+            throw new StartRefusedException("port " + port + " is in use (" + flag + " of " + member.name()
+                    + "): stop the program that uses it, or start a new cluster with --free-ports" + other);
+        }
+    }
+
+    static boolean isFree(int port) {
         try (var socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
         } catch (IOException taken) {
-            throw new StartRefusedException(
-                    "port " + port + " is in use (" + flag + " of " + member.name()
-                            + "): stop the program that uses it, "
-                            + "or start another cluster with --base-port and a --data-dir other than "
-                            + clusterDir,
-                    taken);
+            return false;
         }
     }
 

@@ -10,12 +10,27 @@ import java.util.List;
  * @param name such as {@code n1}
  * @param clientPort the port for clients
  * @param peerPort the port for the other servers
+ * @param joins whether it was added to a running cluster, and so must never form one
  */
-record LocalMember(String name, int clientPort, int peerPort) {
+record LocalMember(String name, int clientPort, int peerPort, boolean joins) {
+
+    /** One of the servers that form the cluster. */
+    LocalMember(String name, int clientPort, int peerPort) {
+        this(name, clientPort, peerPort, false);
+    }
 
     static final String CLUSTER_TOKEN = "local-cluster";
 
     static final String HOST = "127.0.0.1";
+
+    /** 2 for {@code n2}. */
+    int number() {
+        return Integer.parseInt(name.substring(1));
+    }
+
+    LocalMember joining() {
+        return new LocalMember(name, clientPort, peerPort, true);
+    }
 
     /** In the format of {@code etcdctl --endpoints}. */
     String endpoint() {
@@ -47,6 +62,9 @@ record LocalMember(String name, int clientPort, int peerPort) {
         var flags = MemberFlags.of(name, dataDir(clusterDir), clientUrl(), peerUrl());
         flags.add(MemberFlags.initialCluster(all.stream(), LocalMember::name, LocalMember::peerUrl));
         flags.add("--initial-cluster-token=" + CLUSTER_TOKEN);
+        if (joins) {
+            flags.add("--initial-cluster-state=join");
+        }
         return flags;
     }
 }

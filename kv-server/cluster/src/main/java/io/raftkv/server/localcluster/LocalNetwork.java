@@ -22,19 +22,43 @@ import java.util.stream.Collectors;
 final class LocalNetwork implements AutoCloseable {
 
     /** The connections that one server opens to another. */
-    private record Link(LocalMember from, LocalMember to, int port, Wire there, Wire back) {}
+    private record Link(String from, String to, int peerPort, int port, Wire there, Wire back) {}
 
     private final Proxy proxy = new Proxy();
     private final List<Link> links = new ArrayList<>();
-    private final Map<LocalMember, Duration> slow = new LinkedHashMap<>();
+    private final Map<String, Duration> slow = new LinkedHashMap<>();
     private final Map<String, ClientLink> clients = new LinkedHashMap<>();
-    private final List<LocalMember> members;
+    private List<LocalMember> members;
     private Duration usualDelay = Duration.ZERO;
 
-    LocalNetwork(List<LocalMember> members) {
+    /** @param all the members, and the servers that may be added, because a server learns the ports of its links only at its start */
+    LocalNetwork(List<LocalMember> members, List<LocalMember> all) {
         this.members = members;
-        for (var from : members) {
-            members.stream().filter(to -> !to.equals(from)).forEach(to -> links.add(open(from, to)));
+        for (var from : all) {
+            all.stream().filter(to -> !to.equals(from)).forEach(to -> links.add(open(from, to)));
+        }
+    }
+
+    /** Ends the faults of servers that are no longer among the members, so that a new one of that name begins without any. */
+    synchronized void setMembers(List<LocalMember> current) {
+        members = current;
+        var names = names(current);
+        slow.keySet().retainAll(names);
+        applyDelays();
+        links.stream()
+                .filter(link -> !names.contains(link.from()) || !names.contains(link.to()))
+                .forEach(LocalNetwork::mend);
+    }
+
+    private static List<String> names(Collection<LocalMember> servers) {
+        return servers.stream().map(LocalMember::name).toList();
+    }
+
+    private static void mend(Link link) {
+        if (link.there().isCut()) {
+            link.there().reset(); // what was sent during the cut is lost, and does not arrive now
+            link.there().mend();
+            link.back().mend();
         }
     }
 
@@ -44,7 +68,7 @@ final class LocalNetwork implements AutoCloseable {
         var target = new InetSocketAddress(LocalMember.HOST, to.peerPort());
         int port = proxy.open(new InetSocketAddress(LocalMember.HOST, 0), target, there, back)
                 .getPort();
-        return new Link(from, to, port, there, back);
+        return new Link(from.name(), to.name(), to.peerPort(), port, there, back);
     }
 
     /** The link of a client, which is opened at the first call. */
@@ -69,15 +93,15 @@ final class LocalNetwork implements AutoCloseable {
     /** The flag that makes a server's JVM connect to its peers through the proxy. */
     String jvmFlag(LocalMember server) {
         return links.stream()
-                .filter(link -> link.from().equals(server))
-                .map(link -> "-Draftkv.loopback-proxy." + link.to().peerPort() + "=" + link.port())
+                .filter(link -> link.from().equals(server.name()))
+                .map(link -> "-Draftkv.loopback-proxy." + link.peerPort() + "=" + link.port())
                 .collect(Collectors.joining(" "));
     }
 
     /** No message of these senders reaches these receivers any more. The senders do not notice, as in a real partition. */
     synchronized void cut(Collection<LocalMember> senders, Collection<LocalMember> receivers) {
         for (Link link : links) {
-            if (senders.contains(link.from()) && receivers.contains(link.to())) {
+            if (names(senders).contains(link.from()) && names(receivers).contains(link.to())) {
                 link.there().cut();
                 link.back().cut();
             }
@@ -86,7 +110,7 @@ final class LocalNetwork implements AutoCloseable {
 
     /** Delays each message from and to a server. */
     synchronized void slow(LocalMember server, Duration delay) {
-        slow.put(server, delay);
+        slow.put(server.name(), delay);
         slow.values().removeIf(Duration::isZero);
         applyDelays();
     }
@@ -116,11 +140,7 @@ final class LocalNetwork implements AutoCloseable {
             if (slowed.contains(link.from()) || slowed.contains(link.to())) {
                 link.there().expedite();
             }
-            if (link.there().isCut()) {
-                link.there().reset(); // what was sent during the cut is lost, and does not arrive now
-                link.there().mend();
-                link.back().mend();
-            }
+            mend(link);
         }
     }
 
@@ -128,7 +148,7 @@ final class LocalNetwork implements AutoCloseable {
     synchronized List<List<String>> cuts() {
         return links.stream()
                 .filter(link -> link.there().isCut())
-                .map(link -> List.of(link.from().name(), link.to().name()))
+                .map(link -> List.of(link.from(), link.to()))
                 .toList();
     }
 
@@ -148,8 +168,8 @@ final class LocalNetwork implements AutoCloseable {
             }
         }
         slow.forEach((server, delay) -> faults.add(new ActiveFault(
-                "slow: " + delay.toMillis() + " ms for each message from and to " + server.name(),
-                Map.of("kind", "slow", "server", server.name(), "millis", delay.toMillis()))));
+                "slow: " + delay.toMillis() + " ms for each message from and to " + server,
+                Map.of("kind", "slow", "server", server, "millis", delay.toMillis()))));
         clients.values().forEach(client -> faults.addAll(client.faults()));
         return faults;
     }

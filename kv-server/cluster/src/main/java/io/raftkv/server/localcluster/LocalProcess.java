@@ -17,15 +17,14 @@ import java.util.stream.Stream;
  * A process, identified by its id and its start time, because the operating system reuses process ids.
  *
  * @param pid the process id
- * @param startedAt the start time, in milliseconds since 1970
+ * @param startedAt stands for the start time, and does not change when the time of day is set
  */
 record LocalProcess(long pid, long startedAt) {
 
-    /**
-     * Linux reports the start time relative to the boot time, which changes slightly when the clock is corrected. No
-     * system reuses a process id within this tolerance.
-     */
-    private static final long START_TOLERANCE_MILLIS = 5_000;
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    /** In {@code /proc/PID/stat}, counted from the field after the program's name. */
+    private static final int START_FIELD = 19;
 
     /** Signals that only the {@code kill} command can send. */
     enum Signal {
@@ -61,6 +60,16 @@ record LocalProcess(long pid, long startedAt) {
             handle.destroy();
             signal(Signal.CONT);
         });
+    }
+
+    /** Waits for the process to end, and kills it if it has not. Returns whether it has ended by itself. */
+    boolean awaitEndOrKill(Duration atMost) {
+        if (awaitEnd(atMost)) {
+            return true;
+        }
+        kill();
+        awaitEnd(atMost);
+        return false;
     }
 
     /** Waits for the process to end, and returns whether it has. */
@@ -112,12 +121,22 @@ record LocalProcess(long pid, long startedAt) {
     }
 
     private boolean isTheOneStarted(ProcessHandle handle) {
-        return Math.abs(startOf(handle) - startedAt) <= START_TOLERANCE_MILLIS;
+        return startOf(handle) == startedAt;
     }
 
-    /** 0 if the system does not report the start time. In that case only the process id is compared. */
+    /**
+     * On Linux, the boot and the ticks since then, because Java would add the time of the boot, which moves with the clock. Other
+     * systems record the time of day once. If they do not, the result is 0, and only the process id is compared.
+     */
     private static long startOf(ProcessHandle handle) {
-        return handle.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+        try {
+            String stat = Files.readString(Path.of("/proc/" + handle.pid() + "/stat"), StandardCharsets.ISO_8859_1);
+            long ticks =
+                    Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[START_FIELD]);
+            return ((long) Files.readString(BOOT_ID).hashCode() << Integer.SIZE) + ticks;
+        } catch (IOException notLinux) {
+            return handle.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+        }
     }
 
     private static String run(String... command) {

@@ -17,6 +17,9 @@ final class LogTail {
     /** An unimportant line: of level info or debug, and not about leadership. */
     private static final Pattern ORDINARY = Pattern.compile("\\S+ (DEBUG|INFO ) (?!Leadership ).*");
 
+    /** What a server says after the reason for its end. */
+    private static final Pattern STOPPING = Pattern.compile("\\S+ INFO  \\S+ - (server )?stopp(ing|ed).*");
+
     private final Path file;
     private final ByteArrayOutputStream unfinishedLine = new ByteArrayOutputStream();
     private long position;
@@ -49,7 +52,9 @@ final class LogTail {
         } catch (IOException e) {
             lines.add("cannot read " + file + ": " + FileTrouble.reason(e));
         }
-        lines.stream().filter(line -> !isStackFrame(line)).forEach(line -> lastLine = line);
+        lines.stream()
+                .filter(line -> !isStackFrame(line) && !(STOPPING.matcher(line).matches() && isImportant(lastLine)))
+                .forEach(line -> lastLine = line);
         return lines;
     }
 
@@ -57,7 +62,7 @@ final class LogTail {
         return line.isBlank() || Character.isWhitespace(line.charAt(0));
     }
 
-    /** The last line returned by {@link #newLines}, ignoring stack traces; empty before the first one. */
+    /** The last line returned by {@link #newLines}, ignoring stack traces and the stop after a problem; empty before the first one. */
     String lastLine() {
         return lastLine;
     }

@@ -2,10 +2,7 @@ package io.raftkv.server.localcluster;
 
 import io.raftkv.common.ProgressDeadline;
 import io.raftkv.common.ShellWords;
-import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.StartRefusedException;
-import io.raftkv.server.config.Url;
-import io.raftkv.server.members.PeerClient;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Starts and stops the servers of a local cluster as processes, and records them in the cluster's file. */
 record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out) {
@@ -24,6 +23,11 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     private static final Duration STOP_TIMEOUT = ProgressDeadline.scale(Duration.ofSeconds(15));
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(15);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+    /** Begins with the clause that tells how to rebuild this member, and not another one. */
+    private static final Pattern ADVICE_TO_REBUILD =
+            Pattern.compile("(; |\\. )(?:(?!; |\\. ).)*(--rebuild-from-peers|rebuild the member from its peers)");
+
     private static final Set<String> ROLES = Set.of("leader", "follower");
 
     /**
@@ -43,41 +47,48 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 .map(SupervisorFile::process)
                 .filter(process -> process.pid() != ProcessHandle.current().pid())
                 .ifPresent(process -> {
-                    if (!process.awaitEnd(Duration.ofSeconds(3))) { // it ends by itself if the cluster was stopped
-                        process.kill();
-                        process.awaitEnd(STOP_TIMEOUT);
-                    }
+                    var _ = process.awaitEndOrKill(
+                            Duration.ofSeconds(3)); // it ends by itself if the cluster was stopped
                 });
         SupervisorFile.delete(directory());
     }
 
     /** Starts all servers, after {@link #prepare}. Returns when their processes are running, before the servers are ready. */
     void start(List<LocalMember> members) {
-        var state = LocalClusterState.stopped(members);
         for (var member : members) {
-            state = state.with(member, launcher.start(member, members, directory()));
-            file.write(state);
-            out.println(member.name() + " starts: pid "
-                    + state.process(member).orElseThrow().pid() + ", log " + member.logFile(directory()));
+            out.println(
+                    member.name() + " starts: pid " + launch(member).pid() + ", log " + member.logFile(directory()));
         }
+    }
+
+    /** Starts one server, which may be a new one, and records its process. */
+    LocalProcess launch(LocalMember member, String... moreFlags) {
+        var all = Stream.concat(state().members().stream(), Stream.of(member))
+                .distinct()
+                .toList();
+        var process = launcher.start(member, all, directory(), moreFlags);
+        var _ = file.update(state -> state.with(member, process));
+        return process;
     }
 
     /** Stops all running servers, and returns when their processes have ended. */
     void stop() {
-        var state = state();
         // The file is written first, so that other terminals know that the servers are stopped on purpose.
-        file.write(LocalClusterState.stopped(state.members()));
+        stop(file.update(state -> LocalClusterState.stopped(state.members())).orElseGet(this::state));
+        endSupervisor();
+    }
+
+    /** Stops the processes of this state, whatever the file says. */
+    void stop(LocalClusterState state) {
         state.processes().values().forEach(LocalProcess::terminate);
         for (var member : state.members()) {
             state.process(member).ifPresent(process -> {
-                if (!process.awaitEnd(STOP_TIMEOUT)) {
-                    process.kill();
+                if (!process.awaitEndOrKill(STOP_TIMEOUT)) {
                     out.println(
                             member.name() + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s and was killed");
                 }
             });
         }
-        endSupervisor();
     }
 
     /** The same cluster, whose servers get these variables. */
@@ -91,13 +102,18 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
      * @param verb {@code kill}, {@code pause}, {@code resume}, {@code restart} or {@code rebuild}
      */
     String control(String verb, String server) {
+        return control(verb, server, () -> {});
+    }
+
+    /** The same. {@code whenDown} runs between the end of a server and its next start. */
+    String control(String verb, String server, Runnable whenDown) {
         String name = targetOf(verb, server).name();
         return switch (verb) {
             case "kill" -> kill(name);
             case "pause" -> pause(name);
             case "resume" -> resume(name);
-            case "restart" -> restart(name);
-            case "rebuild" -> rebuild(name);
+            case "restart" -> restart(name, whenDown);
+            case "rebuild" -> rebuild(name, whenDown);
             default -> throw new IllegalArgumentException(verb);
         };
     }
@@ -134,10 +150,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
 
     /** The status of each server that runs and answers. */
     Map<LocalMember, LocalStatus> statuses() {
-        var state = state();
-        var running = state.members().stream()
-                .filter(member -> state.isAlive(member) && !state.isPaused(member))
-                .toList();
+        var running = state().active();
         if (running.isEmpty()) {
             return Map.of();
         }
@@ -201,62 +214,79 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     }
 
     /** Stops a server if it is running, and starts it again with its data. */
-    private String restart(String name) {
+    private String restart(String name, Runnable whenDown) {
         var member = memberAlone(name);
-        var process = startAgain(name);
+        var list = new Membership(this).refresh();
+        if (list.isConfirmed() && list.lacks(member)) {
+            throw removed(member);
+        }
+        var process = startAgain(member, whenDown);
         return member.name() + " starts again: pid " + process.pid() + ", log " + member.logFile(directory());
     }
 
     /** Replaces a server's member with a new one, which receives its data from the others. */
-    private String rebuild(String name) {
+    private String rebuild(String name, Runnable whenDown) {
         var member = memberAlone(name);
         long id = idOf(member);
-        var process = startAgain(name, "--rebuild-from-peers=" + Long.toHexString(id));
+        var process = startAgain(member, whenDown, "--rebuild-from-peers=" + Long.toHexString(id));
         return member.name() + " is being rebuilt from the other servers: pid " + process.pid() + ", log "
                 + member.logFile(directory()) + "; its old data is kept in "
                 + member.dataDir(directory()).resolve("damaged-*");
     }
 
-    /** Asks the other servers for the member's id, because its own data may be damaged. Their peer ports need no login. */
+    /** Asks the other servers for the member's id, because its own data may be damaged. */
     private long idOf(LocalMember member) {
-        var others = state().members().stream()
-                .filter(other -> !other.equals(member))
-                .map(other -> Url.parse("peer URL", other.peerUrl()))
-                .toList();
-        if (others.isEmpty()) {
+        var others = state().without(member);
+        if (others.members().isEmpty()) {
             throw new StartRefusedException(
                     member.name() + " is the only server, so there is no other copy of its data");
         }
-        var peers = new PeerClient(new PeerSecurity.Plaintext());
-        // Over slow links, or during an election, no majority confirms a list in time.
-        var confirmed = peers.confirmedSurvey(others);
-        var answers = confirmed.isEmpty() ? peers.survey(others) : confirmed;
-        if (answers.isEmpty()) {
+        var list = MemberList.ask(others.active(), state().members());
+        if (list.members().isEmpty()) {
             throw new StartRefusedException(
                     "no other server answers with the id of " + member.name() + "; see " + command("status"));
         }
-        return answers.values().stream()
-                .flatMap(answer -> answer.getMembersList().stream())
-                .filter(listed -> listed.getPeerUrlsList().contains(member.peerUrl()))
-                .findFirst()
-                .orElseThrow(() -> new StartRefusedException(member.name() + " is not a member of the cluster"))
-                .getId();
+        var voters =
+                list.members().stream().filter(listed -> !listed.getLearner()).toList();
+        long running = others.active().stream()
+                .flatMap(other -> list.find(other).stream())
+                .filter(voters::contains)
+                .count();
+        if (2 * running <= voters.size()) {
+            throw new StartRefusedException("a rebuild of " + member.name() + " needs a majority of the "
+                    + voters.size() + " voters without it, and has only " + running + "; see " + command("status"));
+        }
+        return list.find(member).orElseThrow(() -> removed(member)).getId();
     }
 
-    private LocalProcess startAgain(String name, String... moreFlags) {
-        var state = state();
-        var member = state.member(name);
-        state.process(member).ifPresent(process -> {
-            process.terminate();
-            if (!process.awaitEnd(STOP_TIMEOUT)) {
-                process.kill();
-                process.awaitEnd(STOP_TIMEOUT);
-            }
-        });
+    private StartRefusedException removed(LocalMember member) {
+        return new StartRefusedException(
+                member.name() + " is no member of the cluster; add a new server with: " + command("add"));
+    }
+
+    StartRefusedException notRunning() {
+        return new StartRefusedException("the cluster in " + directory() + " is not running; start it first");
+    }
+
+    private LocalProcess startAgain(LocalMember member, Runnable whenDown, String... moreFlags) {
+        state().process(member).ifPresent(ProcessCluster::end);
+        whenDown.run();
         LocalLayout.requireFreePorts(List.of(member), directory());
-        var process = launcher.start(member, state.members(), directory(), moreFlags);
-        file.write(state.with(member, process));
-        return process;
+        return launch(member, moreFlags);
+    }
+
+    /** Stops a server, and returns when it has ended. */
+    static void end(LocalProcess process) {
+        process.terminate();
+        var _ = process.awaitEndOrKill(STOP_TIMEOUT);
+    }
+
+    /** A line of a server's log. Its advice to an operator, who starts servers with flags, is replaced by a command of this program. */
+    String withLocalAdvice(String server, String line) {
+        var advice = ADVICE_TO_REBUILD.matcher(line);
+        return advice.find()
+                ? line.substring(0, advice.start()) + "; repair it with: " + command("rebuild " + server)
+                : line.replaceAll("--rebuild-from-peers(=\\w+)?", "'cluster rebuild'");
     }
 
     /**
@@ -282,7 +312,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     }
 
     /** The server with this name, if it can be controlled separately from the others. */
-    private LocalMember memberAlone(String name) {
+    LocalMember memberAlone(String name) {
         var state = state();
         var member = state.member(name);
         if (state.isAlive(member) && state.sharesProcess(member)) {
@@ -302,7 +332,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
             if (!running.isEmpty()) {
                 throw new StartRefusedException("the cluster in " + directory() + " is already running ("
                         + String.join(", ", running) + "): stop it with '" + command("stop") + "', or choose another "
-                        + "--data-dir and --base-port");
+                        + "--data-dir with --free-ports");
             }
         });
     }

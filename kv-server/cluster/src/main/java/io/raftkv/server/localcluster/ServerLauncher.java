@@ -2,6 +2,7 @@ package io.raftkv.server.localcluster;
 
 import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.observe.Meters;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +76,7 @@ record ServerLauncher(
         }
         try {
             var builder = inBackground(command, member.logFile(clusterDir)).redirectInput(ProcessBuilder.Redirect.PIPE);
+            builder.environment().put(Meters.LOCAL_CLUSTER_VARIABLE, "yes");
             builder.environment().putAll(environment.apply(member));
             Process process = builder.start();
             var started = LocalProcess.of(process.toHandle());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Slows a running cluster down, so that a person can follow it: the servers' clocks run slower, and all messages are
@@ -25,7 +26,7 @@ final class SlowMotion implements AutoCloseable {
     /** A paused server answers only when it is resumed. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
 
-    private final List<LocalMember> members;
+    private final Supplier<List<LocalMember>> members;
     private final LocalNetwork network;
     private final HttpClient client = ClusterView.newClient();
 
@@ -34,7 +35,7 @@ final class SlowMotion implements AutoCloseable {
 
     private volatile boolean isOn;
 
-    SlowMotion(List<LocalMember> members, LocalNetwork network) {
+    SlowMotion(Supplier<List<LocalMember>> members, LocalNetwork network) {
         this.members = members;
         this.network = network;
     }
@@ -66,7 +67,9 @@ final class SlowMotion implements AutoCloseable {
 
     /** Sets the clocks that have the wrong rate. Must be called periodically, because a server may be down or starting. */
     synchronized void updateClocks() {
-        for (LocalMember server : members) {
+        var servers = members.get();
+        requests.keySet().retainAll(servers);
+        for (LocalMember server : servers) {
             var latest = requests.getOrDefault(server, CompletableFuture.completedFuture(false));
             if (latest.isDone() && latest.join() != isOn) {
                 requests.put(server, setClock(server, isOn));

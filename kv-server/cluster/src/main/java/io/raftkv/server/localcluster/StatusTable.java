@@ -2,8 +2,11 @@ package io.raftkv.server.localcluster;
 
 import com.google.gson.Gson;
 import io.raftkv.server.observe.JsonString;
-import java.io.PrintStream;
+import io.raftkv.server.proto.PeerMember;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +21,13 @@ final class StatusTable {
 
     private StatusTable() {}
 
-    static void print(LocalClusterState state, Map<LocalMember, LocalStatus> statuses, PrintStream out) {
+    /** The table, and below it what to do about servers that have died. */
+    static String text(ProcessCluster cluster) {
+        var list = new Membership(cluster).refresh();
+        var state = cluster.state();
+        var statuses = cluster.statuses();
+        var text = new StringWriter();
+        var out = new PrintWriter(text);
         out.printf(ROW, "NAME", "PROCESS", "PID", "ENDPOINT", "ROLE", "TERM", "APPLIED", "DB SIZE", "LAST", "COMMIT");
         for (var member : state.members()) {
             var status = statuses.get(member);
@@ -30,16 +39,31 @@ final class StatusTable {
                             .map(process -> Long.toString(process.pid()))
                             .orElse("-"),
                     member.endpoint(),
-                    role(status),
+                    role(status, list, member),
                     status == null ? "-" : Long.toString(status.term()),
                     status == null ? "-" : Long.toString(status.appliedIndex()),
                     status == null ? "-" : Long.toString(status.dbBytes()),
                     status == null ? "-" : Long.toString(status.lastIndex()),
                     status == null ? "-" : Long.toString(status.commitIndex()));
         }
+        var outside = list.outside(state.members());
+        for (var member : outside) {
+            String role = member.getLearner() ? "learner" : "voter";
+            out.printf(ROW, MemberList.nameOf(member), "outside", "-", "-", role, "-", "-", "-", "-", "-");
+        }
+        outside.forEach(
+                member -> out.println(MemberList.nameOf(member) + " at " + String.join(",", member.getPeerUrlsList())
+                        + (member.getStarted() ? " was not started by this command" : " has never started")
+                        + "; remove it with: " + cluster.command("remove " + MemberList.nameOf(member))));
+        state.members().stream()
+                .filter(member -> process(state, member).equals("dead"))
+                .forEach(member -> out.println(member.name() + " is down; start it with '"
+                        + cluster.command("restart " + member.name()) + "', or with 'rebuild' if "
+                        + member.logFile(cluster.directory()) + " reports damage"));
+        return text.toString().strip();
     }
 
-    private static String process(LocalClusterState state, LocalMember member) {
+    static String process(LocalClusterState state, LocalMember member) {
         var process = state.process(member);
         if (process.isEmpty()) {
             return "stopped";
@@ -50,14 +74,33 @@ final class StatusTable {
         return process.get().isPaused() ? "paused" : "running";
     }
 
-    private static String role(@Nullable LocalStatus status) {
-        if (status == null) {
+    private static String role(@Nullable LocalStatus status, MemberList list, LocalMember server) {
+        if (list.lacks(server)) {
+            return "no member";
+        } else if (status == null) {
             return "no answer";
+        } else if (list.find(server).filter(PeerMember::getLearner).isPresent()) {
+            return "learner";
         }
         if (status.isLeader()) {
             return "leader";
         }
         return status.hasLeader() ? "follower" : "no leader";
+    }
+
+    private static String members(MemberList list, LocalClusterState state) {
+        var outside = list.outside(state.members());
+        return new Gson()
+                .toJson(list.members().stream()
+                        .sorted(Comparator.comparing(MemberList::nameOf))
+                        .map(member -> new TreeMap<>(Map.of(
+                                "name",
+                                MemberList.nameOf(member),
+                                "learner",
+                                member.getLearner(),
+                                "outside",
+                                outside.contains(member))))
+                        .toList());
     }
 
     /**
@@ -66,8 +109,10 @@ final class StatusTable {
      * @param faults those of links and clocks, one in each line
      * @param active the same with their fields
      */
-    static String json(
-            LocalClusterState state, Map<LocalMember, LocalStatus> statuses, String faults, List<ActiveFault> active) {
+    static String json(ProcessCluster cluster, String faults, List<ActiveFault> active) {
+        var list = new Membership(cluster).refresh();
+        var state = cluster.state();
+        var statuses = cluster.statuses();
         var objects = new ArrayList<Map<String, ?>>();
         active.forEach(fault -> objects.add(new TreeMap<>(fault.fields())));
         for (LocalMember member : state.members()) {
@@ -95,6 +140,7 @@ final class StatusTable {
                 .collect(Collectors.joining(
                         ",",
                         "{\"servers\":[",
-                        "],\"faults\":[" + quoted + "],\"activeFaults\":" + new Gson().toJson(objects) + "}"));
+                        "],\"members\":" + members(list, state) + ",\"faults\":[" + quoted + "],\"activeFaults\":"
+                                + new Gson().toJson(objects) + "}"));
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.server.localcluster;
 
 import io.raftkv.raft.internal.storage.FileTrouble;
 import io.raftkv.raft.internal.transport.PeerSurvey;
+import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.localcluster.live.LiveTrace;
 import io.raftkv.server.localcluster.live.PageServer;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +38,11 @@ final class Supervisor implements AutoCloseable {
     private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:-UseTransparentHugePages ";
 
     private static final int POLL_MILLIS = 20;
-    private static final int KEYS_MILLIS = 250;
+    private static final int PRESENT_MILLIS = 250;
     private static final int DEFAULT_ELECTION_MILLIS = 1000;
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(5);
 
-    private final List<LocalMember> members;
+    private volatile List<LocalMember> members;
     private final boolean startsInSlowMotion;
     private final SlowMotion slowMotion;
     private final PrintStream out;
@@ -52,6 +55,10 @@ final class Supervisor implements AutoCloseable {
     private final List<Path> files;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("traces").daemon().factory());
+
+    /** Questions to the servers may take seconds, and must not hold the traces up. */
+    private final ScheduledExecutorService surveys = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("members").daemon().factory());
 
     /** While a cluster starts, the terminal shows only its progress. */
     private volatile boolean isReady;
@@ -76,18 +83,27 @@ final class Supervisor implements AutoCloseable {
         Path traces = Files.createDirectories(Files.isDirectory(kept) ? kept : directory.resolve("live"));
         Files.setPosixFilePermissions(
                 traces, PosixFilePermissions.fromString("rwx------")); // they show keys and values
+        var all = Stream.concat(members.stream(), LocalLayout.spare(members).stream())
+                .sorted(Comparator.comparingInt(LocalMember::number))
+                .toList();
         files = members.stream().map(member -> member.traceFile(traces)).toList();
-        network = new LocalNetwork(members);
-        slowMotion = new SlowMotion(members, network);
+        network = new LocalNetwork(members, all);
+        slowMotion = new SlowMotion(() -> this.members, network);
         clients = new LocalClients(() -> slowMotion.stretch(CLIENT_TIMEOUT));
         cluster = plain.withEnvironment(member -> environment(member, member.traceFile(traces)));
-        trace = new LiveTrace(files, () -> slowMotion.stretch(electionTimeout()), System::nanoTime, this::tell);
-        commands = new LiveCommands(cluster, network, slowMotion, clients, trace, out);
+        trace = new LiveTrace(
+                all.stream().map(member -> member.traceFile(traces)).toList(),
+                () -> slowMotion.stretch(electionTimeout()),
+                System::nanoTime,
+                this::tell);
+        all.forEach(server -> trace.nameAddress(server.peerUrl(), server.name()));
+        commands = new LiveCommands(cluster, all, network, slowMotion, clients, trace, out);
         page = new PageServer(html, trace, this::execute);
         new SupervisorFile(LocalProcess.of(ProcessHandle.current()), page.address()).write(directory);
         var _ = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        var _ = timer.scheduleWithFixedDelay(slowMotion::updateClocks, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
-        var _ = timer.scheduleWithFixedDelay(this::showPresent, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(slowMotion::updateClocks, 0, PRESENT_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::showPresent, 0, PRESENT_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = surveys.scheduleWithFixedDelay(this::followMembers, 0, PRESENT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Variables and not flags, so that the user's own variables can take precedence. */
@@ -138,17 +154,14 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Must be called when the process of a server has ended. Returns whether a command has killed it. */
-    boolean explainsEndOf(LocalMember member) {
-        if (commands.hasKilled(member)) {
-            return true;
-        }
+    /** Must be called when the process of a server has ended. Returns whether a command has ended it. */
+    boolean explainsEndOf(LocalMember member, LocalProcess process) {
         try {
-            trace.stopped(member.name(), "has stopped");
+            return commands.hasEnded(member, process);
         } catch (IOException e) {
             giveUp(e);
+            return false;
         }
-        return false;
     }
 
     /** A line of a server's log, with names in place of ids. */
@@ -176,6 +189,7 @@ final class Supervisor implements AutoCloseable {
         if (before != null) {
             before.run();
         }
+        showPresent();
         String result = before == null ? commands.execute(words) : commands.executeAndWait(words);
         showPresent();
         return result;
@@ -193,26 +207,58 @@ final class Supervisor implements AutoCloseable {
         out.println("cannot follow the servers' traces, so no more steps are shown until the cluster is restarted: "
                 + (e instanceof IOException trouble ? FileTrouble.reason(trouble) : e));
         timer.shutdown();
+        trace.giveUp();
     }
 
-    private void showPresent() {
-        if (trace.isWatched()) {
-            members.forEach(clients::refreshKeys);
+    /** A server that is down when a client removes it cannot tell anybody. */
+    private void followMembers() {
+        try {
+            var state = cluster.state();
+            var listed = trace.members();
+            if (isReady
+                    && !listed.isEmpty()
+                    && state.members().stream()
+                            .anyMatch(server -> !state.isAlive(server) && !listed.contains(server.name()))) {
+                var _ = new Membership(cluster).refresh();
+            }
+        } catch (StartRefusedException lostFile) {
+            // The foreground says so, and ends this process.
+        }
+    }
+
+    private synchronized void showPresent() {
+        try {
+            var state = cluster.state();
+            if (!state.members().equals(members)) {
+                var former = members;
+                members = state.members();
+                network.setMembers(members);
+                for (var server : former) {
+                    if (!members.contains(server)) {
+                        commands.forget(server);
+                    }
+                }
+            }
             trace.setPresent(new TreeMap<>(Map.of(
-                    "keys",
-                    new TreeMap<>(clients.keys()),
                     "paused",
-                    commands.paused(),
-                    "isSlowMotion",
-                    slowMotion.isOn(),
-                    "faults",
-                    commands.faults())));
+                            members.stream()
+                                    .filter(state::isPaused)
+                                    .map(LocalMember::name)
+                                    .toList(),
+                    "clientTimeout", slowMotion.stretch(CLIENT_TIMEOUT).toSeconds(),
+                    "isSlowMotion", slowMotion.isOn(),
+                    "faults", commands.faults())));
+        } catch (IOException e) {
+            giveUp(e);
+        } catch (StartRefusedException lostFile) {
+            // The foreground says so, and ends this process.
         }
     }
 
     @Override
     public void close() throws IOException {
         timer.shutdown();
+        surveys.shutdown();
         page.close();
         trace.close();
         clients.close();

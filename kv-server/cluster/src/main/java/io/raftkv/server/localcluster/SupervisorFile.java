@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ record SupervisorFile(LocalProcess process, URI page) {
         return clusterDir.resolve("supervisor");
     }
 
-    /** Empty if the cluster has no supervisor, or is a copy of one that has. The process of one that was killed is not alive. */
+    /** Empty if the cluster has no supervisor, is a copy of one that has, or the file is damaged. The process of one that was killed is not alive. */
     static Optional<SupervisorFile> read(Path clusterDir) {
         try {
             String[] fields = Files.readString(in(clusterDir)).strip().split(" ", 4);
@@ -44,12 +45,13 @@ record SupervisorFile(LocalProcess process, URI page) {
             }
             var process = new LocalProcess(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
             return Optional.of(new SupervisorFile(process, URI.create(fields[2])));
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException
+                | CharacterCodingException
+                | IllegalArgumentException
+                | IndexOutOfBoundsException unusable) {
             return Optional.empty();
         } catch (IOException e) {
             throw new StartRefusedException(in(clusterDir) + " cannot be read: " + FileTrouble.reason(e), e);
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new StartRefusedException(in(clusterDir) + " is damaged; delete it, and restart the cluster", e);
         }
     }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
  * Chromium without a window, used as a person would: each press of a button or a key lasts 100 ms. Every method fails once
  * the page has thrown an exception that it did not catch. The browser is driven through pipes, so it opens no port.
  */
-final class Browser implements AutoCloseable {
+final class Browser implements Tab {
 
     private static final Gson GSON = new Gson();
 
@@ -112,8 +112,8 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Opens a page, and waits until its scripts have run. */
-    void open(String url) throws IOException {
+    @Override
+    public void open(String url) throws IOException {
         send("Page.navigate", Map.of("url", "about:blank"));
         evaluate("location.href"); // waits for the blank page, so that the two navigations do not overlap
         send("Page.navigate", Map.of("url", url));
@@ -122,8 +122,8 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** The value of an expression that gives a string, or promises one. */
-    String evaluate(String expression) throws IOException {
+    @Override
+    public String evaluate(String expression) throws IOException {
         JsonObject result =
                 send("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
         if (result.has("exceptionDetails")) {
@@ -131,6 +131,14 @@ final class Browser implements AutoCloseable {
         }
         JsonElement value = result.getAsJsonObject("result").get("value");
         return value == null ? "" : value.getAsString();
+    }
+
+    @Override
+    public AutoCloseable openBeside(String url) throws IOException {
+        String tab = send("Target.createTarget", Map.of("url", url, "background", true))
+                .get("targetId")
+                .getAsString();
+        return () -> send("Target.closeTarget", Map.of("targetId", tab));
     }
 
     /** Presses and releases a key, such as {@code ArrowRight}. */
@@ -269,15 +277,15 @@ final class Browser implements AutoCloseable {
         return node.has(property) ? node.getAsJsonObject(property).get("value").getAsString() : "";
     }
 
-    /** Gives the window this size. */
-    void resize(int width, int height) throws IOException {
+    @Override
+    public void resize(int width, int height) throws IOException {
         send(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
-    /** A picture of the window as PNG. */
-    byte[] picture() throws IOException {
+    @Override
+    public byte[] picture() throws IOException {
         pause(1000); // until nothing moves any more
         String data = send("Page.captureScreenshot", Map.of()).get("data").getAsString();
         return Base64.getDecoder().decode(data);

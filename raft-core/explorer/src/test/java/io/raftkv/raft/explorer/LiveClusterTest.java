@@ -91,14 +91,14 @@ class LiveClusterTest {
         browser.click("[data-key=put]");
         browser.awaitText(".answers", successor + ": put color blue → OK");
         browser.awaitText(".answers", old + ": put color red → outcome unknown");
-        browser.awaitText(".keys [data-server=" + successor + "]", "color = blue");
-        assertThat(browser.text(".keys [data-server=" + old + "]")).doesNotContain("color");
+        browser.awaitText(colorAt(successor), "blue");
+        assertThat(browser.text(colorAt(old))).isEqualTo("absent");
         assertThat(browser.text(".legend")).contains("a member publishes");
         browser.assertInView(
                 "live-partition", "td[title$='put color red']", "td[title*='put color blue']", ".progress");
 
         browser.click("[data-key=heal]");
-        browser.awaitText(".keys [data-server=" + old + "]", "color = blue");
+        browser.awaitText(colorAt(old), "blue");
         awaitAgreement();
         assertThat(browser.text("#logs")).doesNotContain("put color red");
         assertEventShows(old + " discards 1 uncommitted entry", "APPEND_ENTRIES_3");
@@ -118,6 +118,10 @@ class LiveClusterTest {
         assertThat(browser.text("#why")).isNotEqualTo(moment);
         browser.click("[data-key=present]");
         assertThat(browser.text("#logs")).contains("put color blue").doesNotContain("put color red");
+    }
+
+    private static String colorAt(String server) {
+        return ".keys [data-key='key color'] [data-servers~=" + server + "]";
     }
 
     private static void assertEventShows(String words, String rule) throws IOException {
@@ -200,7 +204,7 @@ class LiveClusterTest {
         assertThat(browser.evaluate("clicks")).isEqualTo("40");
 
         browser.evaluate("""
-                getSelection().selectAllChildren(document.querySelector(".keys b"));
+                getSelection().selectAllChildren(document.querySelector(".members b"));
                 document.querySelector("#logs .scroll").scrollLeft = 30;
                 byId("side").scrollTop = 200;
                 live.command("put", "n1", "busy", "again")""");
@@ -208,7 +212,7 @@ class LiveClusterTest {
         assertThat(
                         browser.evaluate(
                                 "[document.activeElement.ariaLabel, getSelection(), document.querySelector('#logs .scroll').scrollLeft, byId('side').scrollTop >= 200].join()"))
-                .isEqualTo("isolate n1,n1 has now ,30,true");
+                .isEqualTo("isolate n1,Voters: ,30,true");
     }
 
     @Test
@@ -300,7 +304,7 @@ class LiveClusterTest {
                 "put",
                 "<b>",
                 "<img/src=x>");
-        browser.awaitText(".keys", "<b> = <img/src=x>");
+        browser.awaitText(".keys", "<b><img/src=x>");
         browser.awaitText("#logs", "put <b> <img/src=x>");
         assertThat(browser.evaluate("String(document.querySelectorAll('img').length)"))
                 .isEqualTo("0");

@@ -55,6 +55,7 @@ public final class ExplorerPage {
             "live-recording",
             "life-panel",
             "experiments",
+            "live-keys",
             "live-panel",
             "live",
             "main");

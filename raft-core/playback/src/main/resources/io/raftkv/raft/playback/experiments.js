@@ -1,6 +1,7 @@
 /**
  * Things to try on a live cluster. Each step has a text, and a function that does it and says what really happened. It gets
- * the {@link Experiments}, with the names of the servers that led and followed at the start.
+ * the {@link Experiments}, with the names of the servers that led and followed at the start, and throws if the run takes another
+ * course. The conclusion says only what these steps have checked, or what it finds among the run's events.
  */
 const EXPERIMENTS = [
     {
@@ -19,7 +20,10 @@ const EXPERIMENTS = [
             ["Read at the new leader", run => run.get(run.successor, "survivor", run.unique)],
             ["Restart the old leader", run => run.fault("restart", run.leader).then(() => run.told(`${run.leader} follows`))],
         ],
-        insight: "The others waited for an election timeout, and elected a server that had the write. The old leader returned as a follower.",
+        insight: run => `${run.saw("SUSPECT_LEADER")
+            ? "The dead leader refused connections, so the others did not have to wait for a whole election timeout."
+            : "The others heard nothing from the leader for an election timeout."
+        } They elected ${run.successor}, which had the write. The old leader returned as a follower.`,
     },
     {
         id: "leader-in-minority",
@@ -33,14 +37,14 @@ const EXPERIMENTS = [
         },
         steps: [
             ["Isolate the leader, and write there at once", async run => {
-                const answer = await run.live.putDuring(["isolate", run.leader], run.leader, "side", "minority");
+                const answer = await run.putInVain(["isolate", run.leader], "side", "minority");
                 return `${answer}; ${await run.newLeader()}`;
             }],
             ["Write at the new leader", run => run.put(run.successor, "side", "majority")],
             ["Heal the network", run => run.fault("heal").then(() => run.told(`${run.leader} discards`))],
             ["Read at the old leader", run => run.get(run.leader, "side", "majority")],
         ],
-        insight: "The entry was never committed, and its client never got an OK. So discarding it broke no promise.",
+        insight: () => "The entry was never committed, and its client never got an OK. So discarding it broke no promise.",
     },
     {
         id: "stale-read",
@@ -56,10 +60,10 @@ const EXPERIMENTS = [
             ["Write “old” through a follower", run => run.put(run.follower, "news", "old")],
             ["Isolate it, and write “new” at the leader", run => run.fault("isolate", run.follower).then(() => run.put(run.leader, "news", "new"))],
             ["A serializable get at the follower", run => run.get(run.follower, "news", "old", "get-serializable")],
-            ["A linearizable get there", run => run.live.panel.request("get", run.follower, "news")],
-            ["Heal the network, and read there again", run => run.fault("heal").then(() => run.get(run.follower, "news", "new"))],
+            ["A linearizable get there", run => run.getInVain(run.follower, "news")],
+            ["Heal the network, and read there again", run => run.fault("heal").then(() => run.caughtUp(run.follower)).then(() => run.get(run.follower, "news", "new"))],
         ],
-        insight: "A linearizable get needs a leader that a majority confirms. It fails rather than return an old value.",
+        insight: () => "A linearizable get needs a leader that a majority confirms. It fails rather than return an old value.",
     },
     {
         id: "unknown-outcome",
@@ -74,12 +78,12 @@ const EXPERIMENTS = [
         steps: [
             ["Lose all messages to the leader, and write there", async run => {
                 const fault = ["partition-one-way", run.others.join(","), run.leader];
-                return `${await run.live.putDuring(fault, run.leader, "payment", run.unique)}; ${await run.newLeader()}`;
+                return `${await run.putInVain(fault, "payment", run.unique)}; ${await run.newLeader()}`;
             }],
             ["Read at the new leader", run => run.get(run.successor, "payment", run.unique)],
             ["Heal the network", run => run.fault("heal")],
         ],
-        insight: "The client got an error, and the write took effect. A client that simply repeats it may pay twice.",
+        insight: () => "The client got an error, and the write took effect. A client that simply repeats it may pay twice.",
     },
     {
         id: "snapshot",
@@ -94,9 +98,17 @@ const EXPERIMENTS = [
         steps: [
             ["Kill a follower", run => run.fault("kill", run.follower)],
             ["Write until the leader has compacted its log", run => run.live.command("fill", run.leader)],
-            ["Restart the follower", run => run.fault("restart", run.follower).then(() => run.told(`${run.follower} installs a snapshot`))],
+            ["Restart the follower", async run => {
+                await run.fault("restart", run.follower);
+                const event = await run.told(`${run.follower} installs a snapshot`);
+                run.snapshot = Number(/entry (\d+)/.exec(event)[1]);
+                run.reached = await run.caughtUp(run.follower);
+                return event;
+            }],
         ],
-        insight: "The snapshot replaced the follower's log and its state. The entries after it arrived as usual.",
+        insight: ({snapshot, reached}) => `The snapshot replaced the follower's log and its state. ${reached > snapshot
+            ? `What came after it, up to entry ${reached}, arrived as usual.`
+            : "Nothing had been written after it, so the follower needed no further entries."}`,
     },
 ];
 
@@ -115,6 +127,21 @@ class Experiments extends Lesson {
         this.results = [];
         this.problem = "";
         this.isBusy = false;
+        this.rules = new Set();
+        this.events = [];
+    }
+
+    /** Must be called for each event of the cluster. */
+    notice(text, {rule, life}) {
+        if (this.chosen && !life && !this.isDone && (this.isBusy || this.results.length > 0)) {
+            this.rules.add(rule);
+            this.events.push(text);
+        }
+    }
+
+    /** Whether a rule has caused an event of this run. */
+    saw(rule) {
+        return this.rules.has(rule);
     }
 
     choose(id) {
@@ -156,8 +183,9 @@ class Experiments extends Lesson {
             this.answer !== null && el("ol", {}, steps.slice(0, next + 1).map(([text], i) => el("li", {},
                 i < next ? [text, ": ", el("b", {}, this.results[i])]
                     : el("button", {type: "button", "data-key": "step", "aria-disabled": String(this.isBusy), onclick: () => this.isBusy || this.step()}, this.isBusy ? `${text}…` : text)))),
+            this.isBusy && this.awaited && el("p", {class: "quiet", role: "status"}, `Waiting for ${this.awaited}.`),
             this.problem && el("p", {class: "planted"}, `That did not go as planned: ${this.problem}`),
-            this.isDone && el("p", {}, el("b", {}, "Done. "), insight),
+            this.isDone && el("p", {}, el("b", {}, "Done. "), insight(this)),
             el("p", {class: "buttons"}, (this.isDone || this.problem)
                 && el("button", {type: "button", "data-key": "again", onclick: () => this.choose(this.chosen.id)}, "From the beginning")));
         if (this.root.textContent !== shown) {
@@ -168,6 +196,7 @@ class Experiments extends Lesson {
     async step() {
         const {results, chosen} = this;
         this.isBusy = true;
+        this.awaited = "";
         this.problem = "";
         this.live.resume();
         let problem = "";
@@ -189,8 +218,8 @@ class Experiments extends Lesson {
     /** Every experiment begins with a healthy cluster. */
     async prepare() {
         const {live} = this;
-        if (live.servers.length < 3) {
-            throw new Error("the experiments need at least three servers");
+        if (live.servers.filter(server => !server.isLearner).length < 3) {
+            throw new Error("the experiments need at least three voters");
         }
         const repairs = [
             ...live.present.paused.map(name => ["resume", name]),
@@ -206,15 +235,17 @@ class Experiments extends Lesson {
         this.others = live.servers.map(server => nameOf(server.id)).filter(name => name !== this.leader);
         this.follower = this.others[0];
         this.unique = String(leader.commitIndex);
-        this.began = live.recording.now;
+        this.rules.clear();
+        this.events = [];
     }
 
     // What the steps are made of.
 
     async until(what, find) {
         const end = Date.now() + Experiments.LONGEST_WAIT;
+        this.setAwaited(what + (this.live.present.isSlowMotion ? "; in slow motion, all timeouts are ten times as long" : ""));
         while (!find()) {
-            if (Date.now() > end) {
+            if (Date.now() > end || this.live.lost) {
                 throw new Error(`waited in vain for ${what}`);
             }
             await new Promise(wake => setTimeout(wake, 50));
@@ -226,17 +257,38 @@ class Experiments extends Lesson {
         return this.live.command(...words).then(text => text.split(";")[0]);
     }
 
-    put(server, key, value) {
-        return this.live.panel.request("put", server, key, value);
+    setAwaited(what) {
+        this.awaited = what;
+        this.show();
     }
 
-    /** A core with a bug, or another client, can give another value than the expected one. */
-    async get(server, key, expected, verb = "get") {
-        const value = await this.live.panel.request(verb, server, key);
-        if (value !== expected) {
-            throw new Error(`expected ${expected}, but ${server} says: ${value}`);
+    /** Returns what a client is told. A core with a bug, another client or a busy machine can give an unexpected answer. */
+    async expect(server, request, expected, isExpected) {
+        this.setAwaited(`the answer of ${server}${this.live.panel.patience}`);
+        const answer = await request;
+        if (!isExpected(answer)) {
+            throw new Error(`expected ${expected}, but ${server} says: ${answer.text}`);
         }
-        return `${key} is ${value}`;
+        return answer.text;
+    }
+
+    put(server, key, value) {
+        return this.expect(server, this.live.panel.request("put", server, key, value), "OK", ({text}) => text.startsWith("OK"));
+    }
+
+    /** Writes at the leader during a fault that keeps it from committing. */
+    putInVain(fault, key, value) {
+        return this.expect(this.leader, this.live.putDuring(fault, this.leader, key, value), "an unknown outcome",
+            ({text}) => text.startsWith("outcome unknown"));
+    }
+
+    async get(server, key, expected, verb = "get") {
+        const request = this.live.panel.request(verb, server, key);
+        return `${key} is ${await this.expect(server, request, expected, ({text, isValue}) => isValue && text === expected)}`;
+    }
+
+    getInVain(server, key) {
+        return this.expect(server, this.live.panel.request("get", server, key), "no answer", ({text, isRefused}) => isRefused && text.startsWith("no answer"));
     }
 
     async newLeader() {
@@ -246,10 +298,16 @@ class Experiments extends Lesson {
         return `${this.successor} leads term ${leader.term}`;
     }
 
+    /** Waits until a server has committed as much as the leader, and returns that index. */
+    async caughtUp(name) {
+        const {live} = this;
+        const server = await this.until(`${name} to catch up`, () =>
+            live.servers.find(({id, leader, commitIndex}) => nameOf(id) === name && leader !== 0 && commitIndex >= live.leader?.commitIndex));
+        return server.commitIndex;
+    }
+
     /** Waits for an event of this experiment that begins with these words. */
-    async told(words) {
-        const found = await this.until(`“${words} …”`, () =>
-            this.live.sentences.findLast(({text, now}) => now > this.began && text.startsWith(words)));
-        return found.text;
+    told(words) {
+        return this.until(`“${words} …”`, () => this.events.findLast(text => text.startsWith(words)));
     }
 }

@@ -1,4 +1,4 @@
-/** What only the live page has: its buttons, the clients, the servers' keys, and the list of events. */
+/** What only the live page has: its buttons, the clients, the members, and the list of events. */
 class LivePanel {
     static MOST_ANSWERS = 3;
     static MAX_EVENTS = 40;
@@ -16,7 +16,12 @@ class LivePanel {
         this.key = el("input", {value: "color", "aria-label": "Key", placeholder: "key", "data-key": "key"});
         this.value = el("input", {value: "red", "aria-label": "Value", placeholder: "value", "data-key": "value"});
         this.answerList = el("ol", {class: "answers", "aria-label": "What the clients were told", "aria-live": "polite"});
-        this.keys = el("div", {class: "keys"});
+        this.members = el("span", {class: "members"});
+        this.leaving = el("select", {"aria-label": "The member to remove", "data-key": "leaving"});
+        this.keys = new LiveKeys(live);
+        this.motto = byId("motto");
+        this.loss = el("p", {id: "loss", role: "alert", hidden: true});
+        document.querySelector("header").after(this.loss);
         for (const input of [this.key, this.value]) {
             input.addEventListener("keydown", event => event.key === "Enter" && !event.isComposing && this.ask("put", this.key.value, this.value.value));
         }
@@ -30,7 +35,8 @@ class LivePanel {
             button("heal", "Heal the network", () => this.act("heal")),
             this.pauseButton,
             el("a", {href: "recording", download: "cluster.jsonl", title: "A file that the explorer can open"}, "Save")));
-        byId("now").append(this.trouble, this.events);
+        byId("now").append(this.events);
+        byId("clients").append(this.trouble);
         byId("clients").append(
             el("div", {class: "buttons"},
                 el("label", {}, "A client of ", this.server),
@@ -41,7 +47,12 @@ class LivePanel {
                 button("get-serializable", "serializable get", () => this.ask("get-serializable", this.key.value)),
                 button("isolate-and-put", "isolate the leader and put there", () => this.isolateAndPut())),
             this.answerList,
-            this.keys);
+            this.keys.root,
+            el("div", {class: "buttons membership"},
+                this.members,
+                button("add", "add a server", () => this.change("add")),
+                button("remove", "remove", () => this.change("remove", this.leaving.value)),
+                this.leaving));
         byId("now").hidden = false;
         byId("clients").hidden = false;
     }
@@ -55,8 +66,23 @@ class LivePanel {
     }
 
     async showRefusal(command) {
-        this.refusal = await command.then(() => "", problem => problem.message);
+        this.tell(await command.then(() => "", problem => problem.message));
+    }
+
+    /** Shows a notice until the next command, or until the cluster is in another situation, in which it may be untrue. */
+    tell(text) {
+        this.notice = {text, situation: null};
         this.live.drawSoon();
+    }
+
+    get situation() {
+        const {servers, present} = this.live;
+        return JSON.stringify([servers.map(({id, running, role}) => [id, running, role === "LEADER"]), present.paused, present.faults]);
+    }
+
+    /** A change of the members takes a while, so it is listed like a client's request. */
+    change(...words) {
+        this.list(words.join(" "), "waiting for the new configuration…", this.live.command(...words));
     }
 
     /** A second click is ignored until the first is done, because it would mistake the slow motion for the reader's choice. */
@@ -67,15 +93,26 @@ class LivePanel {
             : Promise.reject(new Error("No server leads. Wait for an election, or heal the network."))).then(() => this.isolating = null);
     }
 
-    /** Sends a client's request to a server, and shows and returns the answer. */
-    async request(verb, server, ...words) {
-        const answer = {asked: `${server}: ${verb.replace("get-serializable", "serializable get")} ${words.map(word => shortText(word, 24)).join(" ")}`, text: "waiting…"};
+    /** Sends a client's request to a server, and shows and returns the answer, which has a {@code text}, and may be {@code isRefused}. */
+    request(verb, server, ...words) {
+        const asked = `${server}: ${verb.replace("get-serializable", "serializable get")} ${words.map(word => shortText(word, 200)).join(" ")}`;
+        return this.list(asked, `waiting${this.patience}…`, this.live.command(verb, server, ...words), verb !== "put");
+    }
+
+    /** Why an answer can take long. */
+    get patience() {
+        const {isSlowMotion, clientTimeout} = this.live.present;
+        return isSlowMotion && clientTimeout ? `; in slow motion, a client gives up only after ${clientTimeout} s` : "";
+    }
+
+    async list(asked, meanwhile, command, yieldsValue = false) {
+        const answer = {asked, text: meanwhile};
         this.answers = [...this.answers, answer].slice(-LivePanel.MOST_ANSWERS);
         this.showAnswers();
-        answer.text = await this.live.command(verb, server, ...words).catch(problem => problem.message);
+        Object.assign(answer, await command.then(text => ({text, isValue: yieldsValue}), ({message}) => ({text: message, isRefused: true})));
         this.showAnswers();
         this.live.drawSoon();
-        return answer.text;
+        return answer;
     }
 
     ask(verb, ...words) {
@@ -83,38 +120,57 @@ class LivePanel {
     }
 
     showAnswers() {
-        fill(this.answerList, this.answers.map(({asked, text}) => el("li", {title: text}, el("b", {}, asked), ` → ${text}`)));
+        const shown = ({text, isValue}) => !isValue ? text : text === "" ? "an empty value" : el("span", {class: "value"}, text);
+        fill(this.answerList, this.answers.map(answer => el("li", {}, el("b", {}, answer.asked), " → ", shown(answer))));
+        this.answerList.scrollTop = this.answerList.lastElementChild.offsetTop;
     }
 
     show() {
         const {live} = this;
         fill(this.pauseButton, live.isFollowing ? "Pause the view" : "Return to the present");
         this.slowButton.ariaPressed = String(live.present.isSlowMotion);
-        fill(this.trouble, !live.isConnected
-            ? `The connection to the cluster is lost. To get a new page, run: ${live.isOwnRaft ? "./exercise cluster" : "kv-server/bin/cluster watch"}`
-            : this.refusal || live.brokenRule || (live.hasSkipped ? "This page had fallen behind, and has skipped ahead." : ""));
-        this.trouble.hidden = this.trouble.textContent === "";
-        const names = live.servers.map(server => nameOf(server.id));
-        if (this.server.length !== names.length) {
-            fill(this.server, names.map(name => el("option", {"data-key": name}, name)));
+        this.showLoss();
+        if (this.notice && live.hasHistory && (this.notice.situation ??= this.situation) !== this.situation) {
+            this.notice = null;
         }
+        fill(this.trouble, this.notice?.text || live.brokenRule);
+        this.trouble.hidden = this.trouble.textContent === "";
+        this.showMembers();
         if (live.isOwnRaft && live.leader && live.leader.term !== this.chosenInTerm) {
             this.chosenInTerm = live.leader.term;
             this.server.value = nameOf(live.leader.id); // a student's followers need not forward requests
         }
-        fill(this.keys, live.servers.map(server => this.keysOf(server)));
+        this.keys.show();
         if (live.isFollowing && !live.isAimedAt(this.events.querySelector("ol"))) {
             this.showEvents();
         }
     }
 
-    keysOf(server) {
-        const {pairs = [], count = 0, trouble = ""} = this.live.present.keys[nameOf(server.id)] ?? {};
-        const note = !server.running ? "nothing to show: it is down" : trouble || (count === 0 ? "no keys" : count > 3 && `${count} keys: `);
-        return el("p", {data: {server: nameOf(server.id)}},
-            el("b", {}, `${nameOf(server.id)} has now `),
-            note && el("span", {class: "quiet"}, note),
-            server.running && pairs.map(([key, value]) => el("span", {class: "pair"}, `${key} = ${value}`)));
+    showLoss() {
+        const {lost, isOwnRaft} = this.live;
+        fill(this.loss, lost && `This page has lost the cluster: ${lost}. It shows the last steps that it has seen. `
+            + `A cluster that is started again has a new page: ${isOwnRaft ? "./exercise cluster" : "kv-server/bin/cluster watch"}`);
+        this.loss.hidden = !lost;
+        this.motto.style.visibility = lost ? "hidden" : "";
+        document.querySelectorAll("#clients :is(button, select, input), .live-buttons :is(select, button:not([data-key=present]))")
+            .forEach(control => control.disabled = lost !== "");
+    }
+
+    /** The latest configuration in the log of the leader, or else of the server that has committed the most. */
+    showMembers() {
+        const {servers, leader} = this.live;
+        const {voters = [], oldVoters = [], others = []} = (leader ?? servers.toSorted((a, b) => b.commitIndex - a.commitIndex)[0])?.configuration ?? {};
+        const list = ids => [...new Set(ids.map(nameOf))].sort().join(", ");
+        fill(this.members,
+            el("b", {}, oldVoters.length > 0 ? "Joint configuration: " : "Voters: "),
+            oldVoters.length > 0 ? `{${list(oldVoters)}} and {${list(voters)}}` : list(voters),
+            others.length > 0 && [el("b", {}, " Learners: "), list(others)]);
+        const names = servers.map(server => nameOf(server.id));
+        for (const choice of [this.server, this.leaving]) {
+            if ([...choice].map(option => option.value).join() !== names.join()) {
+                fill(choice, names.map(name => el("option", {"data-key": name}, name)));
+            }
+        }
     }
 
     /** The latest first. Each leads to its step. */

@@ -11,7 +11,9 @@ class LiveNames extends RecordedNames {
 
     /** A server that has not written its name yet, or is not one of the cluster's, gets a number of its own. */
     of(id) {
-        if (id !== 0 && !this.numbers.has(String(id))) {
+        if (/^n\d+$/.test(id)) {
+            this.learn(id, id);
+        } else if (id !== 0 && !this.numbers.has(String(id))) {
             this.numbers.set(String(id), LiveNames.FIRST_OTHER + this.numbers.size);
             this.given.set(this.numbers.get(String(id)), RecordedNames.hex(String(id)).slice(0, 6));
         }
@@ -30,12 +32,14 @@ class LiveRecording extends Recording {
     /** A message that has not arrived after so many milliseconds counts as lost. */
     static LONGEST_WAY = 5000;
 
-    /** Begins with the line of one server's state. {@code known} has the names of servers by their ids. */
-    constructor(first, known) {
+    /** Begins with the line of one server's state. {@code known} has the names of servers by their ids, and times count from {@code origin}. */
+    constructor(first, known, origin) {
         const names = new LiveNames();
         [...Object.entries(known), [first.server, first.name]].forEach(([id, name]) => names.learn(id, name));
         const heading = {title: "The earliest moment that this page has kept", order: "time"};
         super({lines: [first], heading, notes: [], isFlat: false, hasOneClock: true}, names);
+        this.origin = origin;
+        this.views[0] = {...this.views[0], now: (first.now - origin) / 1e6};
         this.forgotten = 0;
         this.lives = new Map();
     }
@@ -105,6 +109,10 @@ class LiveRecording extends Recording {
         return from !== to && (!this.servers.get(to)?.running || this.cuts.some(([a, b]) => a === from && b === to));
     }
 
+    unknownEntry(index, term) {
+        return {...super.unknownEntry(index, term), text: "written before the steps that this page has", sign: UNKNOWN_SIGN};
+    }
+
     /** Only servers that write a trace get a card. */
     addMembers() {
     }
@@ -160,7 +168,7 @@ class FlatLiveRecording extends LiveRecording {
     constructor(now) {
         const steps = new Map(FlatLiveRecording.SERVERS.map(name => [name, new FlatSteps(name, FlatLiveRecording.SERVERS)]));
         const [first, ...others] = [...steps].map(([name, server]) => ({...server.start(now), name}));
-        super(first, Object.fromEntries(FlatLiveRecording.SERVERS.map(name => [name, name])));
+        super(first, Object.fromEntries(FlatLiveRecording.SERVERS.map(name => [name, name])), 0);
         others.forEach(line => this.add(line));
         this.steps = steps;
         this.fields = new Fields();

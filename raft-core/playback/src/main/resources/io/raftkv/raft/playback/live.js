@@ -1,5 +1,5 @@
 /**
- * The page of a running local cluster. Its events arrive as a stream and extend a recording. The view follows the present,
+ * The page of a running local cluster. It asks for new events, which extend a recording. The view follows the present,
  * until the reader pauses it or steps back.
  */
 class Live {
@@ -11,14 +11,18 @@ class Live {
     /** How long a reader may take from pointing at something to clicking it, in milliseconds. */
     static AIMING_TIME = 4000;
 
+    /** In milliseconds: the pause between two questions to the cluster, and how long it may take to answer. */
+    static BETWEEN_POLLS = 60;
+    static LONGEST_SILENCE = 10_000;
+
     constructor(play, player, network) {
         this.play = play;
         this.player = player;
         this.network = network;
         this.isOwnRaft = why.source.whose === "your Raft";
         this.isFollowing = true;
-        this.isConnected = false;
-        this.present = {keys: {}, paused: [], faults: [], isSlowMotion: false};
+        this.lost = "";
+        this.present = {paused: [], faults: [], isSlowMotion: false};
         this.recording = null;
         this.sentences = [];
         this.writes = [];
@@ -31,19 +35,50 @@ class Live {
         document.body.classList.add("live");
         document.body.classList.toggle("own-raft", this.isOwnRaft);
         addEventListener("pointermove", () => this.pointedAt = Date.now());
-        const events = new EventSource("events");
-        events.onopen = () => this.begin();
-        events.onmessage = ({data}) => this.receive(LiveRecording.parse(data));
-        events.onerror = () => {
-            this.isConnected = false;
-            this.panel.show();
-        };
+        this.poll("");
     }
 
-    /** Each connection begins with the cluster's history. The cluster ends one whose page has fallen behind. */
+    /** Asks for the events after a position. Not as a stream, which would hold one of the browser's six connections. */
+    async poll(position) {
+        const response = await fetch(`events?${position}`, {signal: AbortSignal.timeout(Live.LONGEST_SILENCE)})
+            .then(async answer => ({isOk: answer.ok, text: await answer.text()}))
+            .catch(() => ({isOk: false, text: "it was stopped, or does not answer"}));
+        if (!response.isOk) {
+            this.setLost(response.text);
+            setTimeout(() => this.poll(position), 1000);
+            return;
+        }
+        const [head, ...events] = response.text.split("\n");
+        const [next, isAnew] = head.split(" ");
+        let isFollowed = false;
+        try {
+            if (isAnew) {
+                this.begin();
+            }
+            events.forEach(event => this.receive(LiveRecording.parse(event)));
+            isFollowed = true;
+        } finally {
+            this.setLost(isFollowed ? "" : "it has sent a step that the page cannot follow");
+            setTimeout(() => this.poll(isFollowed ? next : ""), isFollowed ? Live.BETWEEN_POLLS : 1000);
+        }
+    }
+
+    /** {@code reason} is empty while the page has the cluster. */
+    setLost(reason) {
+        if (reason !== this.lost) {
+            this.lost = reason;
+            document.body.classList.toggle("lost", reason !== "");
+            this.panel.show();
+            this.drawSoon();
+        }
+    }
+
+    /** A page begins with the cluster's history, and again if it has fallen behind. */
     begin() {
-        this.isConnected = true;
-        this.hasSkipped = this.recording !== null;
+        if (this.recording !== null) {
+            this.panel.tell("This page had fallen behind, and has skipped ahead.");
+        }
+        this.early = [];
         this.hasHistory = false;
         this.isFollowing = true;
         this.recording = null;
@@ -52,9 +87,12 @@ class Live {
         this.lifePanel.close();
     }
 
-    receive({names, line, about, sentences, rules = [], present}) {
+    receive(event) {
+        let {names, origin, line, about, sentences, rules = [], present} = event;
         if (names) {
             this.names = names;
+            this.origin = Number(origin);
+            Object.entries(names).forEach(([id, name]) => this.recording?.names.learn(id, name));
             return;
         } else if (!line) {
             this.present = present ?? this.present;
@@ -69,8 +107,14 @@ class Live {
             this.brokenRule = about.suspect ? `${about.suspect} To check the rules again, restart “exercise cluster”.` : this.brokenRule;
             line = this.recording.translated(line, about);
         } else if (this.recording === null) {
-            this.recording = line.name ? new LiveRecording(line, this.names) : null;
             this.forgotten = 0;
+            if (line.name) {
+                this.recording = new LiveRecording(line, this.names, this.origin);
+                this.early.splice(0).forEach(earlier => this.receive(earlier));
+                this.drawSoon();
+            } else {
+                this.early.push(event); // such as the death of a server at its start
+            }
             return;
         }
         const last = this.recording.views.at(-1);
@@ -88,6 +132,7 @@ class Live {
 
     addEvent(list, text, step) {
         list.push({number: ++this.lastEvent, text, now: step.now, step});
+        this.experiments.notice(text, step);
         list.splice(0, list.length - Live.MOST_SENTENCES);
     }
 
@@ -217,9 +262,15 @@ class Live {
      * @throws {Error} with the reason if it refuses or does not answer
      */
     async command(...words) {
-        const response = await fetch("command", {method: "POST", body: JSON.stringify(words)})
+        const ask = (...request) => fetch(...request)
             .catch(() => Promise.reject(new Error("the cluster does not answer; it was probably stopped")));
-        const text = await response.text();
+        let response = await ask("command?poll", {method: "POST", body: JSON.stringify(words)});
+        while (response.status === 202) {
+            const ticket = await response.text();
+            await new Promise(wake => setTimeout(wake, Live.BETWEEN_POLLS));
+            response = await ask(`reply?${ticket}`);
+        }
+        const text = new TextDecoder("utf-8", {ignoreBOM: true}).decode(await response.arrayBuffer());
         if (!response.ok) {
             throw new Error(text);
         }
@@ -231,9 +282,9 @@ class Live {
         return [...this.recording?.servers.values() ?? []].sort((a, b) => a.id - b.id);
     }
 
-    /** The running leader with the highest term, if there is one. */
+    /** Of the leaders that are neither down nor paused, the one with the highest term. */
     get leader() {
-        return this.servers.filter(server => server.running && server.role === "LEADER").sort((a, b) => b.term - a.term)[0];
+        return this.servers.filter(server => server.running && server.role === "LEADER" && !this.isPaused(server)).sort((a, b) => b.term - a.term)[0];
     }
 
     /**
@@ -260,7 +311,12 @@ class Live {
     }
 
     isPaused(server) {
-        return this.isFollowing && this.present.paused.includes(nameOf(server.id));
+        return server.running && this.present.paused.includes(nameOf(server.id));
+    }
+
+    /** What is true of a server now although its steps do not say so: "paused", "unknown", or undefined. */
+    conditionOf(server) {
+        return !this.isFollowing ? undefined : this.lost ? "unknown" : this.isPaused(server) ? "paused" : undefined;
     }
 
     /** The buttons on a server's card. The past cannot be changed, so it has none. */
@@ -269,7 +325,7 @@ class Live {
         const button = verb => el("button", {
             type: "button", "data-key": `${verb}${server.id}`, "aria-label": `${verb} ${name}`, onclick: () => this.panel.act(verb, name),
         }, verb);
-        const verbs = !server.running ? ["restart"] : this.isOwnRaft ? ["kill", "isolate"] : ["kill", this.isPaused(server) ? "resume" : "pause", "isolate"];
-        return this.isFollowing && el("div", {class: "buttons"}, verbs.map(button));
+        const verbs = !server.running ? this.isOwnRaft ? ["restart"] : ["restart", "rebuild"] : this.isOwnRaft ? ["kill", "isolate"] : ["kill", this.isPaused(server) ? "resume" : "pause", "isolate"];
+        return this.isFollowing && !this.lost && el("div", {class: "buttons"}, verbs.map(button));
     }
 }

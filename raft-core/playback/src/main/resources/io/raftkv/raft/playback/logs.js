@@ -25,8 +25,9 @@ class Logs {
         const indexes = Array.from({length: last - first + 1}, (_, i) => first + i);
         const isScrolledBack = this.root.querySelector(".scroll")?.scrollLeft < this.newestAt - 1 && this.width === innerWidth;
         this.width = innerWidth;
-        const hasMemberSign = servers.some(server => server.log.some(entry => entry.sign === MEMBER_SIGN));
-        const legend = hasMemberSign ? [...LEGEND, ["", MEMBER_SIGN, "a member publishes its name and URLs"]] : LEGEND.slice(0, isFlat ? 2 : undefined);
+        const occurs = ([, sign]) => servers.some(server => server.log.some(entry => entry.sign === sign));
+        const rare = [["", MEMBER_SIGN, "a member publishes its name and URLs"], ["", UNKNOWN_SIGN, "written earlier"]];
+        const legend = isFlat ? LEGEND.slice(0, 2) : [...LEGEND, ...rare.filter(occurs)];
         const isInUse = ([, sign], i) => i < 2 || !isEmbedded
             || (sign !== "a" && servers.some(server => server.log.some(entry => entrySign(entry) === sign)));
         fill(this.root,
@@ -36,7 +37,7 @@ class Logs {
                         el("th", {scope: "col"}, "Logs"),
                         indexes.map(index => el("th", {scope: "col"}, String(index))),
                         el("th", {scope: "col", class: "state"}, view.isRecorded ? "committed" : "applied"))),
-                    el("tbody", {}, servers.map(server => this.row(server, first, last))))),
+                    el("tbody", {}, servers.map(server => this.row(server, first, last, view))))),
             el("p", {class: "legend"},
                 legend.filter(isInUse).map(([kind, sign, text]) => el("span", {class: sign === "a" ? null : "about-signs"}, el("span", {class: `entry term-1 ${kind}`}, sign), ` ${text}`)),
                 el("span", {class: "about-terms"}, "colour and small number: term")),
@@ -49,7 +50,7 @@ class Logs {
         }
     }
 
-    row(server, first, last) {
+    row(server, first, last, view) {
         const cells = [];
         if (server.snapshot >= first) {
             cells.push(el("td", {
@@ -76,8 +77,8 @@ class Logs {
         for (let i = 0; i < empty; i++) {
             cells.push(el("td"));
         }
-        return el("tr", {data: {role: server.running ? server.role : "DOWN"}},
-            el("th", {scope: "row"}, `${nameOf(server.id)} `, el("small", {}, server.running ? ROLES[server.role] : "down")),
+        return el("tr", {data: {role: shownRole(server)}},
+            el("th", {scope: "row"}, `${nameOf(server.id)} `, el("small", {}, view.isRecorded ? stateText(server) : server.running ? ROLES[server.role] : "down")),
             cells,
             el("td", {class: "state"}, server.running ? server.state?.slice(-8).join(" ") || "nothing" : ""));
     }

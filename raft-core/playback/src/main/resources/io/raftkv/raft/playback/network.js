@@ -1,3 +1,14 @@
+/** The role by which a server is drawn. A paused one has none, whatever it was before. */
+function shownRole(server) {
+    return live?.conditionOf(server)?.toUpperCase() ?? (server.running ? server.role : "DOWN");
+}
+
+/** What a recorded server is, in a word or two. */
+function stateText(server) {
+    const role = server.isLearner ? "learner" : server.isMember || server.role === "LEADER" ? ROLES[server.role] : "no member";
+    return live?.conditionOf(server) ?? (!server.isObserved ? "not recorded" : server.running ? role : "down");
+}
+
 /** The servers, with the messages on their way between them. */
 class Network {
     constructor(root, play) {
@@ -60,7 +71,7 @@ class Network {
         const {x, y, height} = this.ring.centreOf(server.id);
         card.style.left = `${x - this.ring.cardWidth / 2}px`;
         card.style.top = `${y - height / 2}px`;
-        card.dataset.role = server.running ? server.role : "DOWN";
+        card.dataset.role = shownRole(server);
         card.setAttribute("aria-label", `Server ${serverNames.get(server.id) ?? server.id}`);
         const name = nameOf(server.id);
         const act = action => () => this.play.act(action);
@@ -122,15 +133,15 @@ class Network {
 
     /** A recorded server has no buttons, unless it runs now. */
     fillRecorded(card, server, view) {
-        const state = !server.isObserved ? "not recorded" : !server.running ? "down" : live?.isPaused(server) ? "paused" : server.isMember ? ROLES[server.role] : "no member";
+        const acts = server.running && !live?.conditionOf(server);
         fill(card,
-            el("h2", {}, el("span", {class: "name", title: nameOf(server.id)}, nameOf(server.id)), el("small", {}, state)),
-            server.isObserved && el("p", {class: server.commitIndex > 999 && server.role === "LEADER" ? "facts long" : "facts"},
+            el("h2", {}, el("span", {class: "name", title: nameOf(server.id)}, nameOf(server.id)), el("small", {}, stateText(server))),
+            server.isObserved && (server.running || server.term > 0) && el("p", {class: server.commitIndex > 999 && server.role === "LEADER" ? "facts long" : "facts"},
                 el("span", {class: `chip ${termClass(server.term)}`}, `term ${server.term}`),
                 " ",
-                server.running && this.relation(server),
+                acts && this.relation(server),
                 this.cutsOf(server, view)),
-            server.running && this.details(server, view),
+            acts && this.details(server, view),
             live?.buttonsOf(server));
     }
 

@@ -7,10 +7,16 @@ class RecordedNames {
     constructor(lines) {
         this.numbers = new Map();
         this.given = new Map();
+        this.count = 0;
         const named = lines.filter(line => line.after && (line.name !== undefined || RecordedNames.isName(line.server)));
         [...new Map(named.map(line => [line.server, line.name ?? line.server]))]
             .sort(([, a], [, b]) => a.localeCompare(b, "en", {numeric: true}))
-            .forEach(([id, name]) => this.given.set(this.of(id), name));
+            .forEach(([id, name]) => {
+                // A rebuilt server has a new id, and keeps its name.
+                const number = this.numberOf(name) ?? this.of(id);
+                this.given.set(number, name);
+                this.numbers.set(String(id), number).set(name, number);
+            });
     }
 
     static isName(id) {
@@ -23,11 +29,12 @@ class RecordedNames {
         }
         const key = String(id);
         if (!this.numbers.has(key)) {
-            this.numbers.set(key, this.numbers.size + 1);
+            const number = ++this.count;
+            this.numbers.set(key, number);
             if (RecordedNames.isName(id)) {
-                this.given.set(this.numbers.size, id);
+                this.given.set(number, id);
             } else if (this.given.size > 0) {
-                this.given.set(this.numbers.size, RecordedNames.hex(key).slice(0, 6)); // S2 could be mistaken for n2
+                this.given.set(number, RecordedNames.hex(key).slice(0, 6)); // S2 could be mistaken for n2
             }
         }
         return this.numbers.get(key);
@@ -102,8 +109,8 @@ function recordedEntry({index, term, type, payload, forced}, server) {
         index: Number(index),
         term: Number(term),
         type: ["NO_OP", "CONFIGURATION"].includes(type) ? type : "COMMAND",
-        text: type === "CONFIGURATION" ? members ? membersText(members) : "" : shortText(payload),
-        ...type === "COMMAND" && {sign: isBytes ? "•" : shortText(signOf(payload), live ? 14 : 6)},
+        text: type === "CONFIGURATION" ? members ? membersText(members) : "" : shortText(payload, 140),
+        ...type === "COMMAND" && {sign: isBytes ? "•" : live ? bothEnds(signOf(payload), 14) : shortText(signOf(payload), 6)},
         forced: forced === true,
     };
 }
@@ -121,9 +128,24 @@ function signOf(payload) {
     return payload === "member attributes" ? MEMBER_SIGN : String(payload).replace(/^put /, "");
 }
 
+const GRAPHEMES = new Intl.Segmenter();
+
+/** The characters of a text as a reader counts them, so that none is cut in half. */
+function graphemesOf(text) {
+    return Array.from(GRAPHEMES.segment(text), ({segment}) => segment);
+}
+
 function shortText(payload, longest = 48) {
     const text = String(payload);
-    return text.length > longest ? `${text.slice(0, longest)}…` : text;
+    const all = text.length > longest ? graphemesOf(text.slice(0, 40 * longest)) : [];
+    return all.length > longest ? `${all.slice(0, longest).join("")}…` : text;
+}
+
+/** Like {@link shortText} for a key and its value. A long key keeps its end, in which it usually differs from others. */
+function bothEnds(text, longest) {
+    const [key] = /^("[^"]*"|\S*)/.exec(text);
+    const all = graphemesOf(key);
+    return all.length > longest ? `${all.slice(0, 4).join("")}…${all.slice(5 - longest).join("")}` : shortText(text, longest);
 }
 
 /** The votes that a candidate has after a step. */

@@ -109,6 +109,7 @@ class Recording {
 
     beginAnew() {
         this.servers = new Map();
+        this.removed = new Set();
         this.messages = [];
         this.cuts = [];
         this.committed = new Map();
@@ -254,7 +255,7 @@ class Recording {
                 run++;
             }
             const term = Number(terms[run]?.term ?? after.last.term);
-            log.push(this.entries.get(`${index} ${term}`) ?? {index, term, type: "COMMAND", text: "", sign: "", forced: true});
+            log.push(this.entries.get(`${index} ${term}`) ?? this.unknownEntry(index, term));
         }
         return this.shortened({
             ...UNKNOWN_SERVER,
@@ -265,6 +266,11 @@ class Recording {
             snapshot: first - 1,
             log: log.map(entry => ({...entry, forced: true})),
         });
+    }
+
+    /** An entry that was in a log before the recording began. */
+    unknownEntry(index, term) {
+        return {index, term, type: "COMMAND", text: "", sign: "", forced: true};
     }
 
     changedState(after) {
@@ -290,7 +296,7 @@ class Recording {
     /** The members that wrote nothing into this recording are shown, too, because messages are sent to them. */
     addMembers({voters, oldVoters, others}) {
         for (const id of [...voters, ...oldVoters, ...others]) {
-            if (!this.servers.has(id)) {
+            if (!this.servers.has(id) && !this.removed.has(id)) {
                 this.servers.set(id, {...UNKNOWN_SERVER, id, isObserved: this.observed.has(id)});
             }
         }
@@ -309,22 +315,27 @@ class Recording {
             voters: voters.length,
             isMember: [...voters, ...oldVoters, ...others].includes(server.id),
             isVoter: voters.includes(server.id),
+            isLearner: others.includes(server.id),
         };
     }
 
     /** The last commands that are committed, as far as they can be read. */
     commandsUpTo(commitIndex) {
         const last = Array.from({length: 12}, (_, i) => this.committed.get(commitIndex - 11 + i));
-        const commands = last.filter(entry => entry?.type === "COMMAND" && entry.sign && entry.sign !== "•");
+        const commands = last.filter(entry => entry?.type === "COMMAND" && entry.sign && !["•", UNKNOWN_SIGN].includes(entry.sign));
         return commands.length > 0 || commitIndex === 0 ? commands.map(entry => entry.sign) : [`up to ${commitIndex}`];
     }
 
     stop(line, at) {
         const id = this.names.of(line.server);
-        const server = this.servers.get(id) ?? {...UNKNOWN_SERVER, id};
+        const server = this.servers.get(id) ?? {...UNKNOWN_SERVER, id, isObserved: true};
         const restart = this.nextStarts.get(at);
         const disk = restart ? this.stateOf(id, restart) : server;
         this.servers.set(id, {...server, log: disk.log, snapshot: disk.snapshot, term: disk.term, votedFor: disk.votedFor, running: false});
+        if (line.removed) {
+            this.servers.delete(id);
+            this.removed.add(id);
+        }
         this.messages = this.messages.filter(message => message.from !== message.to || message.from !== id);
         this.moment(`${nameOf(id)} ${line.stopped}`, {}, `x${id}`);
     }
@@ -477,6 +488,8 @@ class Recording {
         }
     }
 }
+
+const UNKNOWN_SIGN = "?";
 
 const UNKNOWN_SERVER = {
     running: false, isObserved: false, role: "FOLLOWER", term: 0, votedFor: 0, leader: 0, commitIndex: 0, snapshot: 0, snapshotTerm: 0,

@@ -131,7 +131,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.NO_ANSWER,
                     "no server answers: " + reasons,
                     "check --endpoints, and --cacert, --cert and --key if the servers use TLS. If a server is down, "
-                            + READ_LOG);
+                            + READ_LOG + "; for a local cluster, see 'kv-server/bin/cluster status'");
         } else if (running.stream().allMatch(hasLeader -> hasLeader == 0)) {
             report(
                     Problem.NO_MAJORITY,
@@ -218,7 +218,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.DATA_LOST,
                     name + " runs without its data, and is " + reason,
                     "if its volume is only missing, mount it and restart the server. "
-                            + rebuild(id, "If it does not rebuild itself"));
+                            + rebuild(member, "If it does not rebuild itself"));
         } else if (reason.contains(LAGS)) {
             report(
                     Problem.MEMBER_BEHIND,
@@ -240,15 +240,27 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.MEMBER_DOWN,
                     name + " is down: " + reason,
-                    isRaftKv()
-                            ? "start or restart it; " + READ_LOG + ". " + rebuild(id, "If its data is lost")
-                            : "start or restart it; its log shows why it does not run");
+                    isLocalCluster()
+                            ? "run 'kv-server/bin/cluster restart " + member.name() + "'. "
+                                    + rebuild(member, "If its data is damaged")
+                            : isRaftKv()
+                                    ? "start or restart it; " + READ_LOG + ". " + rebuild(member, "If its data is lost")
+                                    : "start or restart it; its log shows why it does not run");
         }
     }
 
-    private String rebuild(String id, String condition) {
+    private boolean isLocalCluster() {
+        return facts.servers().stream()
+                .anyMatch(
+                        server -> !server.metrics().all("raftkv_local_cluster").isEmpty());
+    }
+
+    private String rebuild(Member member, String condition) {
+        String how = isLocalCluster()
+                ? "run 'kv-server/bin/cluster rebuild " + member.name() + "'"
+                : "start it with --rebuild-from-peers=" + Long.toHexString(member.id());
         return facts.servers().stream().anyMatch(ServerFacts::servesClients)
-                ? condition + ", start it with --rebuild-from-peers=" + id
+                ? condition + ", " + how
                 : "It can be rebuilt only when the cluster has a majority again";
     }
 

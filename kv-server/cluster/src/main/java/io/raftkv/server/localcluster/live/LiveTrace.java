@@ -3,6 +3,7 @@ package io.raftkv.server.localcluster.live;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.raftkv.common.RecentEvents;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.server.localcluster.live.History.Event;
 import io.raftkv.server.localcluster.live.Narrator.Sentence;
@@ -16,13 +17,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of all servers in one order, as they happen, together with the faults. Under heavy load, it skips steps and
@@ -43,7 +44,7 @@ public final class LiveTrace implements AutoCloseable {
     private final TracedStates states = new TracedStates();
     private final Narrator narrator;
     private final History history = new History();
-    private final Set<BlockingQueue<String>> subscribers = new HashSet<>();
+    private final RecentEvents recent = new RecentEvents();
     private final Set<String> stopped = new HashSet<>();
 
     /** By server, the term and index of its latest acknowledgement. */
@@ -52,6 +53,11 @@ public final class LiveTrace implements AutoCloseable {
     /** Lines that were read, but may come after one that another server has not written yet. */
     private final List<String> early = new ArrayList<>();
 
+    /** The pages count their times from it. */
+    private final long origin;
+
+    private List<List<String>> lastCuts = List.of();
+    private boolean hasGivenUp;
     private long secondBegan;
     private int stepsInSecond;
     private long skipped;
@@ -75,7 +81,8 @@ public final class LiveTrace implements AutoCloseable {
         this.narrator = new Narrator(states, electionTimeout);
         this.clock = clock;
         this.terminal = terminal;
-        this.secondBegan = clock.getAsLong();
+        this.origin = clock.getAsLong();
+        this.secondBegan = origin;
     }
 
     /** Reads and publishes what the servers have done since the last call. */
@@ -104,6 +111,9 @@ public final class LiveTrace implements AutoCloseable {
     }
 
     private void follow(TraceLine line) {
+        if (states.learnNames(line)) {
+            send(names());
+        }
         List<Sentence> sentences = narrator.tell(line);
         states.apply(line);
         sentences.forEach(sentence -> terminal.accept(sentence.text()));
@@ -164,9 +174,43 @@ public final class LiveTrace implements AutoCloseable {
     /** A server's process has ended; {@code how} follows its name, such as "is killed". Only the first call counts. */
     public synchronized void stopped(String name, String how) throws IOException {
         poll();
-        states.idOf(name).filter(id -> stopped.add(name)).ifPresent(id -> {
-            say(Map.of("server", id, "stopped", how), name + " " + how, name);
-        });
+        if (stopped.add(name)) {
+            say(Map.of("server", idOrName(name), "stopped", how), name + " " + how, name);
+        }
+    }
+
+    /** A server that has ended before its first step has no known id. */
+    private Object idOrName(String name) {
+        return states.idOf(name).<Object>map(id -> id).orElse(name);
+    }
+
+    /**
+     * A server is no member any more, and has ended.
+     *
+     * @param cuts as for {@link #fault}
+     */
+    public synchronized void removed(String name, List<List<String>> cuts) throws IOException {
+        poll();
+        stopped.add(name);
+        say(Map.of("server", idOrName(name), "stopped", "is removed", "removed", true), name + " is removed", name);
+        if (!cuts.equals(lastCuts)) {
+            fault("the cuts of " + name + " end with it", cuts);
+        }
+    }
+
+    /** Gives a name to the member at this address, which others may mention before it has started. */
+    public synchronized void nameAddress(String address, String name) {
+        states.nameAddress(address, name);
+    }
+
+    /** The names of the members in the log of the server that has committed the most. */
+    public synchronized List<String> members() {
+        return states.members();
+    }
+
+    /** No more steps will be read, so the pages must not show the last ones as the present. */
+    public synchronized void giveUp() {
+        hasGivenUp = true;
     }
 
     /**
@@ -176,6 +220,7 @@ public final class LiveTrace implements AutoCloseable {
      */
     public synchronized void fault(String sentence, List<List<String>> cuts) throws IOException {
         poll();
+        lastCuts = cuts;
         say(Map.of("said", sentence, "cuts", cuts), sentence, "cuts");
     }
 
@@ -185,7 +230,7 @@ public final class LiveTrace implements AutoCloseable {
         return line.toString();
     }
 
-    /** Tells the pages something that is only true now, such as the servers' keys, if it has changed. */
+    /** Tells the pages something that is only true now, such as which servers are paused, if it has changed. */
     public synchronized void setPresent(Map<String, Object> facts) {
         String next = GSON.toJson(Map.of("present", facts));
         if (!next.equals(present)) {
@@ -217,34 +262,28 @@ public final class LiveTrace implements AutoCloseable {
                 + "}";
     }
 
-    /** A subscriber that cannot keep up loses its subscription, and must begin again. */
     private void send(String json) {
-        subscribers.removeIf(queue -> !queue.offer(json));
+        recent.add(json);
     }
 
-    /** A queue of JSON objects: the servers' names by their ids, the history, the present, and then each later event. */
-    synchronized BlockingQueue<String> subscribe() {
-        var queue = new ArrayBlockingQueue<String>(History.MAX_EVENTS + 5 * MAX_STEPS);
-        var names = states.names().stream()
-                .collect(Collectors.toMap(name -> states.idOf(name).orElseThrow(), name -> name));
-        queue.add(GSON.toJson(Map.of("names", names)));
-        history.all().forEach(event -> queue.add(json(event)));
-        queue.add(present);
-        subscribers.add(queue);
-        return queue;
+    private String names() {
+        return GSON.toJson(Map.of("names", states.namesById(), "origin", origin));
     }
 
-    synchronized boolean isSubscribed(BlockingQueue<String> queue) {
-        return subscribers.contains(queue);
-    }
-
-    synchronized void unsubscribe(BlockingQueue<String> queue) {
-        subscribers.remove(queue);
-    }
-
-    /** Whether a page is open. */
-    public synchronized boolean isWatched() {
-        return !subscribers.isEmpty();
+    /**
+     * The {@linkplain RecentEvents#after answer to a page}, whose events are JSON objects. A new page gets the servers' names by their
+     * ids, the history, and the present. Empty after {@link #giveUp}.
+     */
+    synchronized Optional<String> eventsAfter(@Nullable String position) {
+        if (hasGivenUp) {
+            return Optional.empty();
+        }
+        return Optional.of(recent.after(position, () -> {
+            var events = new ArrayList<>(List.of(names()));
+            history.all().forEach(event -> events.add(json(event)));
+            events.add(present);
+            return events;
+        }));
     }
 
     /** The history as a file for the explorer. */
@@ -257,7 +296,6 @@ public final class LiveTrace implements AutoCloseable {
 
     @Override
     public synchronized void close() throws IOException {
-        subscribers.clear();
         for (TraceTail tail : tails) {
             tail.close();
         }

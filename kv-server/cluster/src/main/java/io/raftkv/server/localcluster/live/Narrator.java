@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -83,10 +84,30 @@ final class Narrator {
                 before.get("role").getAsString().equals("LEADER")
                         ? "steps down: " + sender(line) + " has the higher term " + term(line, before)
                         : "";
+            case KEEP_VOTERS ->
+                "appends a configuration with "
+                        + listed(line, "learners", "joining")
+                                .map(names -> "the learners " + names)
+                                .orElse("no learners");
+            case CAUGHT_UP -> "sees that a learner has caught up";
+            case ENTER_JOINT ->
+                "appends a joint configuration, which needs a majority of both "
+                        + listed(line, "oldVoters").orElse("{}") + " and "
+                        + listed(line, "voters").orElse("{}");
+            case LEAVE_JOINT ->
+                "appends the new configuration " + listed(line, "voters").orElse("{}");
             case START_TRANSFER -> "begins to transfer its leadership";
             case SEND_SNAPSHOT -> "sends a snapshot: a follower needs entries that it has compacted";
             default -> "";
         };
+    }
+
+    /** The servers in these lists of the configuration that a step has appended; empty if there are none. */
+    private Optional<String> listed(TraceLine line, String... lists) {
+        return Optional.ofNullable(line.after().getAsJsonObject("configuration"))
+                .map(configuration -> states.names(configuration, lists))
+                .filter(names -> !names.isEmpty())
+                .map(names -> "{" + String.join(", ", names) + "}");
     }
 
     private void addNewLeader(TraceLine line, JsonObject before, List<Sentence> told) {

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -23,14 +22,14 @@ import java.util.function.Function;
  *
  * <ul>
  *   <li>{@code GET live}: the explorer;
- *   <li>{@code GET events}: the {@link LiveTrace}, as server-sent events;
+ *   <li>{@code GET events?POSITION}: the {@link LiveTrace}, see {@link io.raftkv.common.RecentEvents};
  *   <li>{@code GET recording}: its history, as a file;
- *   <li>{@code POST command}: a JSON array of words. The response is a text; with status 400 it says what is wrong.
+ *   <li>{@code POST command}: a JSON array of words. The response is a text; with status 400 it says what is wrong;
+ *   <li>{@code GET reply?TICKET}: see {@link LoopbackServer#execute}.
  * </ul>
  */
 public final class PageServer implements AutoCloseable {
 
-    private static final int MAX_PAGES = 16;
     private static final int MAX_COMMAND_BYTES = 64 << 10;
 
     /** The page has its scripts inside, and needs nothing from elsewhere. */
@@ -40,7 +39,6 @@ public final class PageServer implements AutoCloseable {
     private final String page;
     private final LiveTrace trace;
     private final Function<List<String>, String> commands;
-    private final Semaphore pages = new Semaphore(MAX_PAGES);
     private final LoopbackServer server;
 
     /**
@@ -68,7 +66,8 @@ public final class PageServer implements AutoCloseable {
         switch (exchange.getRequestMethod() + " " + path) {
             case "GET live" -> send(exchange, 200, HTML, page);
             case "GET recording" -> send(exchange, 200, TEXT, trace.recording());
-            case "GET events" -> stream(exchange);
+            case "GET events" -> sendEvents(exchange);
+            case "GET reply" -> server.sendReply(exchange);
             case "POST command" -> execute(exchange);
             default -> send(exchange, 404, TEXT, "there is only the page 'live' here");
         }
@@ -76,11 +75,13 @@ public final class PageServer implements AutoCloseable {
 
     private void execute(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readNBytes(MAX_COMMAND_BYTES + 1);
-        try {
-            send(exchange, 200, TEXT, commands.apply(words(body)));
-        } catch (StartRefusedException refused) {
-            send(exchange, 400, TEXT, String.valueOf(refused.getMessage()));
-        }
+        server.execute(exchange, () -> {
+            try {
+                return new LoopbackServer.Reply(200, commands.apply(words(body)));
+            } catch (StartRefusedException refused) {
+                return new LoopbackServer.Reply(400, String.valueOf(refused.getMessage()));
+            }
+        });
     }
 
     private static List<String> words(byte[] body) {
@@ -98,20 +99,13 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    private void stream(HttpExchange exchange) throws IOException {
-        if (!pages.tryAcquire()) {
-            send(exchange, 503, TEXT, MAX_PAGES + " pages are open already; close one of them");
-            return;
-        }
-        var events = trace.subscribe();
-        try {
-            LoopbackServer.sendEvents(exchange, events, () -> trace.isSubscribed(events));
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        } finally {
-            trace.unsubscribe(events);
-            pages.release();
-        }
+    private void sendEvents(HttpExchange exchange) throws IOException {
+        var events = trace.eventsAfter(exchange.getRequestURI().getRawQuery());
+        send(
+                exchange,
+                events.isPresent() ? 200 : 503,
+                TEXT,
+                events.orElse("the servers' traces cannot be followed; restart the cluster"));
     }
 
     @Override

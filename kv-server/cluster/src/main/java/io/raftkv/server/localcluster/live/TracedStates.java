@@ -3,10 +3,13 @@ package io.raftkv.server.localcluster.live;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The state of each server after some lines of the traces. A recording can begin with it in place of these lines. */
 final class TracedStates {
@@ -16,6 +19,55 @@ final class TracedStates {
 
     /** By name, a line that has the whole state. */
     private final Map<String, JsonObject> states = new TreeMap<>();
+
+    /** Also of members that have been replaced, or have not started. */
+    private final Map<Long, String> namesById = new HashMap<>();
+
+    private final Map<String, String> namesByAddress = new HashMap<>();
+
+    void nameAddress(String address, String name) {
+        namesByAddress.put(address, name);
+    }
+
+    /** Returns whether the line has the id of a server for the first time. */
+    boolean learnNames(TraceLine line) {
+        int known = namesById.size();
+        if (line.isState()) {
+            namesById.put(line.server(), line.fields().get("name").getAsString());
+        }
+        if (line.after().get("configuration") instanceof JsonObject configuration
+                && configuration.get("addresses") instanceof JsonObject addresses) {
+            addresses
+                    .asMap()
+                    .forEach((id, address) -> Optional.ofNullable(namesByAddress.get(address.getAsString()))
+                            .ifPresent(name -> namesById.putIfAbsent(Long.parseLong(id), name)));
+        }
+        return namesById.size() > known;
+    }
+
+    Map<Long, String> namesById() {
+        return namesById;
+    }
+
+    /** The names of the members in the log of the server that has committed the most. */
+    List<String> members() {
+        return states.values().stream()
+                .map(state -> state.getAsJsonObject("after"))
+                .max(Comparator.comparingLong(state -> number(state, "commitIndex")))
+                .map(state ->
+                        names(state.getAsJsonObject("configuration"), "voters", "oldVoters", "learners", "joining"))
+                .orElse(List.of());
+    }
+
+    /** The sorted names of the servers in these lists of a configuration. */
+    List<String> names(JsonObject configuration, String... lists) {
+        return Stream.of(lists)
+                .flatMap(list -> configuration.getAsJsonArray(list).asList().stream())
+                .map(id -> nameOf(id.getAsLong()))
+                .distinct()
+                .sorted()
+                .toList();
+    }
 
     /** Ignores a step of a server whose state is not known. */
     void apply(TraceLine line) {
@@ -87,7 +139,9 @@ final class TracedStates {
 
     /** The name of a server; its id in hexadecimal if it writes no trace. */
     String nameOf(long server) {
-        return lineOf(server).map(state -> state.get("name").getAsString()).orElse(Long.toHexString(server));
+        return lineOf(server)
+                .map(state -> state.get("name").getAsString())
+                .orElse(namesById.getOrDefault(server, Long.toHexString(server)));
     }
 
     Optional<Long> idOf(String name) {

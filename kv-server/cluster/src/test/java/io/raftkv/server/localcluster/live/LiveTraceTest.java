@@ -10,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +64,14 @@ class LiveTraceTest {
         Files.writeString(file(server), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
+    private String position() {
+        return trace.eventsAfter(null).orElseThrow().split(" ", 2)[0];
+    }
+
+    private List<String> eventsAfter(String position) {
+        return trace.eventsAfter(position).orElseThrow().lines().skip(1).toList();
+    }
+
     private void commit(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             step(1, "COMMIT", "", "\"commitIndex\":" + now);
@@ -110,8 +117,7 @@ class LiveTraceTest {
 
     @Test
     void eventNamesTheRuleThatCausedItAndNotTheLastOfItsStep() throws IOException {
-        var events = trace.subscribe();
-        events.clear();
+        String position = position();
         write(
                 1,
                 "{\"message\":{\"from\":2}}",
@@ -119,7 +125,10 @@ class LiveTraceTest {
                 "\"writes\":[{\"kind\":\"Write.Truncate\",\"fromIndex\":5}]",
                 "\"commitIndex\":4}");
         trace.poll();
-        assertThat(events).singleElement().asString().endsWith("differs\"],\"rules\":[\"APPEND_ENTRIES_3\"]}");
+        assertThat(eventsAfter(position))
+                .singleElement()
+                .asString()
+                .endsWith("differs\"],\"rules\":[\"APPEND_ENTRIES_3\"]}");
     }
 
     @Test
@@ -188,11 +197,10 @@ class LiveTraceTest {
 
     @Test
     void heartbeatsAreStreamedButNotKept() throws IOException {
-        var events = trace.subscribe();
-        events.clear();
+        String position = position();
         step(1, "HEARTBEAT", "", "");
         trace.poll();
-        assertThat(events)
+        assertThat(eventsAfter(position))
                 .singleElement()
                 .satisfies(JsonParser::parseString)
                 .asString()
@@ -217,11 +225,18 @@ class LiveTraceTest {
     }
 
     @Test
-    void pageThatDoesNotReadLosesItsSubscription() throws IOException {
-        var events = trace.subscribe();
-        for (int i = events.remainingCapacity(); i >= 0; i--) {
-            trace.setPresent(Map.of("number", i));
+    void pageThatHasFallenBehindBeginsAnewWithTheSameOrigin() throws IOException {
+        String position = position();
+        String origin = JsonParser.parseString(eventsAfter("").getFirst())
+                .getAsJsonObject()
+                .get("origin")
+                .toString();
+        for (int i = 0; i < 6_000; i++) {
+            trace.fault("a fault", List.of());
         }
-        assertThat(trace.isSubscribed(events)).isFalse();
+
+        assertThat(trace.eventsAfter(position).orElseThrow())
+                .containsPattern("^\\d+ anew\n.*\"origin\":" + origin + "\\b");
+        assertThat(eventsAfter(position())).isEmpty();
     }
 }

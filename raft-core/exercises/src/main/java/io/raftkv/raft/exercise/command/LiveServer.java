@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.raftkv.common.LoopbackServer;
+import io.raftkv.common.RecentEvents;
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.raft.exercise.course.Unusable;
 import io.raftkv.raft.exercise.stage.LiveRun;
@@ -14,18 +15,16 @@ import io.raftkv.raft.exercise.stage.Program;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the live page of a {@link LiveRun}, with the routes that a local cluster has for it: {@code live}, {@code events} and
- * {@code command}. It listens on loopback only, and answers only below a secret path.
+ * Serves the live page of a {@link LiveRun}, with the routes that a local cluster has for it: {@code live}, {@code events},
+ * {@code command} and {@code reply}. It listens on loopback only, and answers only below a secret path.
  */
 final class LiveServer implements AutoCloseable {
     /** Simulated time is slower than real time, because nobody can watch an election of 150 ms. */
@@ -44,7 +43,7 @@ final class LiveServer implements AutoCloseable {
     /** Of the events that have left the history, the last one about each subject. */
     private final Map<String, String> earlier = new LinkedHashMap<>();
 
-    private final Set<BlockingQueue<String>> pages = ConcurrentHashMap.newKeySet();
+    private final RecentEvents recent = new RecentEvents();
     private final String page;
     private final LiveRun run;
     private final LoopbackServer server;
@@ -85,45 +84,45 @@ final class LiveServer implements AutoCloseable {
         }
     }
 
-    /** A page that has fallen behind is disconnected, and begins again. */
-    private void broadcast(String json) {
-        pages.removeIf(events -> !events.offer(json));
+    private synchronized void broadcast(String json) {
+        recent.add(json);
     }
 
-    private synchronized BlockingQueue<String> subscribe() {
-        var events = new ArrayBlockingQueue<String>(2 * KEPT_EVENTS);
-        events.addAll(earlier.values());
-        history.forEach(event -> events.add(event.json()));
-        events.add(present());
-        pages.add(events);
-        return events;
+    private synchronized String eventsAfter(@Nullable String position) {
+        return recent.after(position, () -> {
+            var events = new ArrayList<>(earlier.values());
+            history.forEach(event -> events.add(event.json()));
+            events.add(present());
+            return events;
+        });
     }
 
     private String present() {
-        return PlainJson.write(Map.of(
-                "present",
-                Map.of("keys", Map.of(), "paused", List.of(), "faults", List.of(), "isSlowMotion", isSlowMotion)));
+        return PlainJson.write(
+                Map.of("present", Map.of("paused", List.of(), "faults", List.of(), "isSlowMotion", isSlowMotion)));
     }
 
     private void handle(HttpExchange exchange) throws IOException {
-        try {
-            switch (exchange.getRequestMethod() + " " + server.pathOf(exchange)) {
-                case "GET live" -> send(exchange, 200, HTML, page);
-                case "GET events" -> stream(exchange);
-                case "POST command" ->
-                    send(
-                            exchange,
-                            200,
-                            TEXT,
-                            execute(new String(exchange.getRequestBody().readNBytes(MAX_COMMAND_BYTES), UTF_8)));
-                default -> send(exchange, 404, TEXT, "there is only the page 'live' here");
+        switch (exchange.getRequestMethod() + " " + server.pathOf(exchange)) {
+            case "GET live" -> send(exchange, 200, HTML, page);
+            case "GET events" ->
+                send(exchange, 200, TEXT, eventsAfter(exchange.getRequestURI().getRawQuery()));
+            case "GET reply" -> server.sendReply(exchange);
+            case "POST command" -> {
+                String json = new String(exchange.getRequestBody().readNBytes(MAX_COMMAND_BYTES), UTF_8);
+                server.execute(exchange, () -> replyTo(json));
             }
+            default -> send(exchange, 404, TEXT, "there is only the page 'live' here");
+        }
+    }
+
+    private LoopbackServer.Reply replyTo(String json) {
+        try {
+            return new LoopbackServer.Reply(200, execute(json));
         } catch (Unusable refused) {
-            send(exchange, 400, TEXT, String.valueOf(refused.getMessage()));
+            return new LoopbackServer.Reply(400, String.valueOf(refused.getMessage()));
         } catch (IllegalArgumentException malformed) {
-            send(exchange, 400, TEXT, "a command must be a JSON array of words, of at most 4 KiB");
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            return new LoopbackServer.Reply(400, "a command must be a JSON array of words, of at most 4 KiB");
         }
     }
 
@@ -138,15 +137,6 @@ final class LiveServer implements AutoCloseable {
         isSlowMotion = words.getLast().equals("on");
         broadcast(present());
         return "OK";
-    }
-
-    private void stream(HttpExchange exchange) throws IOException, InterruptedException {
-        var events = subscribe();
-        try {
-            LoopbackServer.sendEvents(exchange, events, () -> pages.contains(events));
-        } finally {
-            pages.remove(events);
-        }
     }
 
     @Override
