@@ -377,11 +377,7 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Command(description = "Adds a server, which is a learner until it has caught up, and waits until it votes.")
     int add() {
-        return control(
-                List.of("add"),
-                () -> new Membership(cluster())
-                        .add(LocalLayout.spare(cluster().state().members()))
-                        .get());
+        return control(List.of("add"), () -> new Membership(cluster()).addOnAnyPorts());
     }
 
     @Command(description = "Removes a member from the cluster, and stops its server.")
@@ -444,6 +440,7 @@ public final class ClusterCommand implements Callable<Integer> {
         var wanted = basePort == null ? LocalLayout.likeEtcd(wantedSize) : LocalLayout.from(basePort, wantedSize);
         var existing = file.read();
         if (existing.isEmpty()) {
+            requireNoOtherData(wanted);
             return freePorts ? LocalLayout.onFreePorts(wantedSize) : wanted;
         }
         boolean chosen = size != null || basePort != null;
@@ -458,6 +455,17 @@ public final class ClusterCommand implements Callable<Integer> {
                     + "; omit --size and --base-port to start it, or choose another --data-dir");
         }
         return members;
+    }
+
+    /** Otherwise servers without data could form a new cluster beside that of servers that were added. */
+    private void requireNoOtherData(List<LocalMember> wanted) {
+        for (int number = wanted.size() + 1; number <= LocalLayout.MAX_GROWN_SIZE; number++) {
+            if (Files.exists(dataDir.resolve("n" + number))) {
+                throw new StartRefusedException(
+                        "--data-dir " + dataDir + " has the data of n" + number
+                                + ", but no cluster.json that lists its servers; give a --size that includes it, and the --base-port that it had");
+            }
+        }
     }
 
     private static int refuse(@Nullable String message) {

@@ -99,15 +99,20 @@ final class ClusterEvents {
         if (supervisor != null && supervisor.explainsEndOf(member, process)) {
             return;
         }
-        var membership = new Membership(cluster);
-        if (lastLine(member).contains("was removed from the cluster")) {
-            membership.forget(member, state);
-        } else if (logsShown) {
-            var _ = membership.refresh();
+        // Its own data may be an old copy, so only the others can tell whether it has been removed.
+        boolean saysRemoved = lastLine(member).contains("was removed from the cluster");
+        var list = logsShown || saysRemoved ? new Membership(cluster).refresh() : MemberList.UNKNOWN;
+        if (!cluster.state().process(member).equals(Optional.of(process))) {
+            return;
         }
-        if (cluster.state().process(member).equals(Optional.of(process))) {
+        if (!saysRemoved) {
             out.println(member.name() + " died (pid " + process.pid() + "); its last line: "
                     + cluster.withLocalAdvice(member.name(), lastLine(member)));
+        } else if (list.isConfirmed() && !list.lacks(member)) {
+            out.println(member.name() + " died, because its data is that of a former member; repair it with: "
+                    + cluster.command("rebuild " + member.name()));
+        } else {
+            out.println(member.name() + " has ended, because its member was removed from the cluster");
         }
     }
 

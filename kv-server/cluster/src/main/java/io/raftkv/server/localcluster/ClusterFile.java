@@ -10,7 +10,6 @@ import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +80,8 @@ final class ClusterFile {
         } catch (JsonParseException damaged) {
             throw new StartRefusedException(
                     file
-                            + " is damaged; stop the servers manually and delete this file, which does not contain"
-                            + " their data",
+                            + " is damaged; repair it, or stop the servers manually and delete it. It has their ports,"
+                            + " but not their data",
                     damaged);
         }
     }
@@ -92,14 +92,25 @@ final class ClusterFile {
      * @return the state before the change
      */
     Optional<LocalClusterState> update(UnaryOperator<LocalClusterState> change) {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        return exclusively(() -> {
+            var before = read();
+            before.map(change).ifPresent(this::write);
+            return before;
+        });
+    }
+
+    /** Runs an action while no other thread or process can {@link #update} the file. Calls may be nested. */
+    <T> T exclusively(Supplier<T> action) {
+        if (Thread.holdsLock(ClusterFile.class)) {
+            return action.get();
+        }
         synchronized (ClusterFile.class) {
             try (var channel = FileChannel.open(directory.resolve("cluster.lock"), CREATE, WRITE);
                     var _ = channel.lock()) {
-                var before = read();
-                before.map(change).ifPresent(this::write);
-                return before;
-            } catch (NoSuchFileException deleted) {
-                return Optional.empty();
+                return action.get();
             } catch (IOException e) {
                 throw cannotWrite(e);
             }

@@ -84,8 +84,8 @@ final class Foreground {
             ended = true;
             cluster.stop(watch.state());
             throw new StartRefusedException(
-                    "the servers were stopped, because the cluster's file in " + cluster.directory()
-                            + " was deleted, moved or damaged while they ran",
+                    "the servers were stopped, because their directory was deleted, moved or damaged while they ran: "
+                            + lostFile.getMessage(),
                     lostFile);
         }
         if (!stopping) {
@@ -147,11 +147,12 @@ final class Foreground {
                 return Math.max(FAILED, supervisor.exitValue());
             }
         }
+        var list = askMembers(cluster);
         // The cluster's file may not list all of them yet.
         var processes = Stream.concat(Stream.of(supervisor.toHandle()), supervisor.descendants())
                 .toList();
         processes.forEach(ProcessHandle::destroyForcibly);
-        return notReady(cluster);
+        return notReady(cluster, list);
     }
 
     private int keepsRunning(ProcessCluster cluster) {
@@ -159,11 +160,18 @@ final class Foreground {
         return OK;
     }
 
-    private int notReady(ProcessCluster cluster) {
+    private int notReady(ProcessCluster cluster, MemberList list) {
         cluster.stop();
+        var outside = list.outside(members).stream().map(MemberList::nameOf).toList();
         out.println("the cluster is not ready, and was stopped; see the logs in " + cluster.directory()
-                + ProgressDeadline.ADVICE);
+                + (outside.isEmpty()
+                        ? ProgressDeadline.ADVICE
+                        : "; its members " + outside + " are not started by this command, so start them first"));
         return FAILED;
+    }
+
+    private MemberList askMembers(ProcessCluster cluster) {
+        return MemberList.ask(cluster.state().active(), members);
     }
 
     /**
@@ -182,7 +190,7 @@ final class Foreground {
                 if (watch.lacksMajority()) {
                     return noMajority(cluster);
                 } else if (deadline.hasPassed()) {
-                    return notReady(cluster);
+                    return notReady(cluster, askMembers(cluster));
                 }
                 watch.step();
                 announcements.update(view, watch.state());

@@ -5,6 +5,7 @@ import io.raftkv.raft.internal.transport.PeerSurvey;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.state.RequestText;
 import java.io.PrintWriter;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,11 +63,16 @@ final class InProcessCluster implements AutoCloseable {
                         task -> Thread.ofPlatform().name(member.name()).start(task)))
                 .toList();
         @Nullable RuntimeException failure = null;
-        for (var start : starts) {
+        for (int i = 0; i < starts.size(); i++) {
             try {
-                servers.add(start.join());
+                servers.add(starts.get(i).join());
             } catch (CompletionException e) {
-                failure = e.getCause() instanceof RuntimeException refused ? refused : e;
+                String reason = ProcessCluster.withoutAdvice(String.valueOf(
+                        Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                failure = new StartRefusedException(
+                        members.get(i).name() + " cannot start: " + reason
+                                + "; one process needs all servers, so start without --in-process and --debug to repair or remove it",
+                        e);
             }
         }
         if (failure != null) {

@@ -431,7 +431,7 @@ final class LiveCommands {
         String server = member.name();
         var before = cluster.state();
         if (verb.equals("resume") && before.isPaused(member)) {
-            announce(server + " is resumed"); // before its next step
+            announcePause(server, false); // before its next step
         }
         Runnable whenDown = () -> {
             before.process(member).ifPresent(endedOnPurpose::add);
@@ -446,7 +446,7 @@ final class LiveCommands {
         };
         String result = cluster.control(verb, server, whenDown);
         switch (verb) {
-            case "pause" -> announce(server + " is paused");
+            case "pause" -> announcePause(server, true);
             case "resume" -> {
                 if (missedHeal.remove(server)) {
                     healClock(member);
@@ -459,6 +459,12 @@ final class LiveCommands {
             default -> trace.fault(server + " is started again", network.cuts());
         }
         return result;
+    }
+
+    private void announcePause(String server, boolean isPaused) throws IOException {
+        String sentence = server + (isPaused ? " is paused" : " is resumed");
+        trace.paused(server, isPaused, sentence);
+        terminal.println(sentence);
     }
 
     private String announce(String sentence) throws IOException {

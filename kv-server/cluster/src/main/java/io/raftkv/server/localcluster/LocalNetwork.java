@@ -28,12 +28,14 @@ final class LocalNetwork implements AutoCloseable {
     private final List<Link> links = new ArrayList<>();
     private final Map<String, Duration> slow = new LinkedHashMap<>();
     private final Map<String, ClientLink> clients = new LinkedHashMap<>();
-    private List<LocalMember> members;
+    private final List<LocalMember> possible;
+    private volatile List<LocalMember> members;
     private Duration usualDelay = Duration.ZERO;
 
     /** @param all the members, and the servers that may be added, because a server learns the ports of its links only at its start */
     LocalNetwork(List<LocalMember> members, List<LocalMember> all) {
         this.members = members;
+        this.possible = all;
         for (var from : all) {
             all.stream().filter(to -> !to.equals(from)).forEach(to -> links.add(open(from, to)));
         }
@@ -73,7 +75,8 @@ final class LocalNetwork implements AutoCloseable {
 
     /** The link of a client, which is opened at the first call. */
     synchronized ClientLink openClient(String name, Consumer<String> onLostResponse) {
-        return clients.computeIfAbsent(name, absent -> new ClientLink(name, proxy, members, onLostResponse));
+        return clients.computeIfAbsent(
+                name, absent -> new ClientLink(name, proxy, possible, () -> names(members), onLostResponse));
     }
 
     synchronized Optional<ClientLink> client(String name) {

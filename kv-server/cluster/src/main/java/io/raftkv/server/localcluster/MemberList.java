@@ -63,10 +63,14 @@ record MemberList(long clusterId, List<PeerMember> members, boolean isConfirmed)
         return members.size() == servers.size() && outside(servers).isEmpty();
     }
 
+    /** A member has no name until it has started, and a client can change its URL. */
+    static boolean is(PeerMember member, LocalMember server) {
+        return member.getName().equals(server.name())
+                || member.getPeerUrlsList().contains(server.peerUrl());
+    }
+
     Optional<PeerMember> find(LocalMember server) {
-        return members.stream()
-                .filter(member -> member.getPeerUrlsList().contains(server.peerUrl()))
-                .findFirst();
+        return members.stream().filter(member -> is(member, server)).findFirst();
     }
 
     /** Whether the list is known, and does not have this server. */
@@ -77,8 +81,7 @@ record MemberList(long clusterId, List<PeerMember> members, boolean isConfirmed)
     /** The members that are none of these servers. */
     List<PeerMember> outside(List<LocalMember> servers) {
         return members.stream()
-                .filter(member -> servers.stream()
-                        .noneMatch(server -> member.getPeerUrlsList().contains(server.peerUrl())))
+                .filter(member -> servers.stream().noneMatch(server -> is(member, server)))
                 .toList();
     }
 }

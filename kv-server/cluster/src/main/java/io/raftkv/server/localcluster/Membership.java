@@ -6,11 +6,13 @@ import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.proto.PeerMember;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ record Membership(ProcessCluster cluster, Consumer<LocalProcess> beforeEnd) {
 
     /** A part of the refusal that a server gets if only root may change the members. */
     private static final String NEEDS_ROOT = "this cluster requires users";
+
+    /** In the log of a new server, before the reason. */
+    private static final String NOT_ADMITTED = "waiting to become a member: ";
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss.SSS").withZone(ZoneOffset.UTC);
@@ -60,7 +65,7 @@ record Membership(ProcessCluster cluster, Consumer<LocalProcess> beforeEnd) {
                     Files.move(data, data.resolveSibling(server.name() + ".removed-" + TIME.format(Instant.now())));
                 }
             } catch (IOException e) {
-                throw new StartRefusedException("cannot move " + data + " away: " + FileTrouble.reason(e), e);
+                cluster.out().println("cannot move " + data + " away: " + FileTrouble.reason(e));
             }
             return state.without(server);
         });
@@ -73,50 +78,90 @@ record Membership(ProcessCluster cluster, Consumer<LocalProcess> beforeEnd) {
      * @return waits until it votes, and says so
      */
     Supplier<String> add(List<LocalMember> spare) {
+        return add(spare, requireLeader("added"));
+    }
+
+    /** The same for servers without a proxy, whose ports need not be known in advance. Returns when it votes. */
+    String addOnAnyPorts() {
         var list = requireLeader("added");
         var members = cluster.state().members();
+        var announced = list.outside(members).stream()
+                .filter(member -> !member.getStarted())
+                .flatMap(member -> member.getPeerUrlsList().stream())
+                .map(URI::create)
+                .filter(url -> LocalMember.HOST.equals(url.getHost()))
+                .map(URI::getPort)
+                .findFirst();
+        var spare = LocalLayout.spare(members).stream()
+                .map(server ->
+                        new LocalMember(server.name(), server.clientPort(), announced.orElse(server.peerPort())));
+        return add(spare.toList(), list).get();
+    }
+
+    private Supplier<String> add(List<LocalMember> spare, MemberList list) {
+        return cluster.file().exclusively(() -> {
+            var server = choose(spare, list);
+            Path data = server.dataDir(cluster.directory());
+            if (Files.exists(data)) {
+                throw new StartRefusedException(data + " belongs to no server of this cluster; move it away");
+            }
+            var log = new LogTail(server.logFile(cluster.directory()));
+            var process = cluster.launch(server);
+            return () -> awaitVote(server, process, log);
+        });
+    }
+
+    private LocalMember choose(List<LocalMember> spare, MemberList list) {
+        var taken = Stream.concat(
+                        cluster.state().members().stream().map(LocalMember::name),
+                        list.members().stream().filter(PeerMember::getStarted).map(PeerMember::getName))
+                .toList();
         var free = spare.stream()
-                .filter(server ->
-                        members.stream().noneMatch(member -> member.name().equals(server.name())))
+                .filter(server -> !taken.contains(server.name()))
                 .filter(server -> LocalLayout.isFree(server.clientPort()) && LocalLayout.isFree(server.peerPort()))
                 .toList();
         // In a cluster with users, root has announced it.
-        var server = Stream.concat(free.stream().filter(any -> !list.lacks(any)), free.stream())
+        return Stream.concat(free.stream().filter(any -> !list.lacks(any)), free.stream())
                 .findFirst()
                 .orElseThrow(() -> new StartRefusedException("a local cluster grows to at most "
                         + LocalLayout.MAX_GROWN_SIZE + " servers; remove one first"))
                 .joining();
-        if (Files.exists(server.dataDir(cluster.directory()))) {
-            throw new StartRefusedException(
-                    server.dataDir(cluster.directory()) + " belongs to no server of this cluster; move it away");
-        }
-        var log = new LogTail(server.logFile(cluster.directory()));
-        var process = cluster.launch(server);
-        return () -> awaitVote(server, process, log);
     }
 
     private String awaitVote(LocalMember server, LocalProcess process, LogTail log) {
-        return cluster.await(
-                server.name() + " (log: " + server.logFile(cluster.directory()) + ") has not caught up", statuses -> {
-                    boolean hasEnded = !process.isAlive();
-                    if (log.newLines().stream().anyMatch(line -> line.contains(NEEDS_ROOT))) {
-                        endAndForget(server);
-                        throw new StartRefusedException(
-                                "this cluster has users, so first run: kvctl --user=root member add " + server.name()
-                                        + " --peer-urls=" + server.peerUrl());
-                    } else if (hasEnded) {
-                        var _ = refresh();
-                        throw new StartRefusedException(server.name() + " has ended before it could vote: "
-                                + cluster.withLocalAdvice(server.name(), log.lastLine()));
-                    }
-                    var members = cluster.state().members();
-                    return Optional.ofNullable(statuses.get(server))
-                            .filter(LocalStatus::hasLeader)
-                            .flatMap(_ ->
-                                    MemberList.ask(List.of(server), members).find(server))
-                            .filter(member -> !member.getLearner())
-                            .map(_ -> server.name() + " has caught up and votes; its clients use " + server.endpoint());
-                });
+        var refusals = new ArrayList<String>();
+        try {
+            return cluster.await(server.name() + " has not caught up", statuses -> {
+                boolean hasEnded = !process.isAlive();
+                log.newLines().stream()
+                        .filter(line -> line.contains(NOT_ADMITTED))
+                        .forEach(refusals::add);
+                if (hasEnded || refusals.stream().anyMatch(line -> line.contains(NEEDS_ROOT))) {
+                    throw new StartRefusedException(server.name() + " has ended before it could vote: "
+                            + cluster.withLocalAdvice(server.name(), log.lastLine()));
+                }
+                return Optional.ofNullable(statuses.get(server))
+                        .filter(LocalStatus::hasLeader)
+                        .flatMap(_ -> MemberList.ask(
+                                        List.of(server), cluster.state().members())
+                                .find(server))
+                        .filter(member -> !member.getLearner())
+                        .map(_ -> server.name() + " has caught up and votes; its clients use " + server.endpoint());
+            });
+        } catch (StartRefusedException failed) {
+            if (!refresh().lacks(server) || refusals.isEmpty()) {
+                throw failed;
+            }
+            endAndForget(server);
+            String last = refusals.getLast();
+            throw new StartRefusedException(
+                    last.contains(NEEDS_ROOT)
+                            ? "this cluster has users, so first run: kvctl --user=root member add " + server.name()
+                                    + " --peer-urls=" + server.peerUrl()
+                            : server.name() + " was not added: "
+                                    + last.substring(last.indexOf(NOT_ADMITTED) + NOT_ADMITTED.length()),
+                    failed);
+        }
     }
 
     private void endAndForget(LocalMember server) {
@@ -154,7 +199,7 @@ record Membership(ProcessCluster cluster, Consumer<LocalProcess> beforeEnd) {
             var asked = statuses.entrySet().stream()
                     .filter(server -> server.getValue().hasLeader())
                     .map(Map.Entry::getKey)
-                    .min(Comparator.comparing(server -> member.getPeerUrlsList().contains(server.peerUrl())));
+                    .min(Comparator.comparing(server -> MemberList.is(member, server)));
             try {
                 boolean isRemoved = asked.isPresent()
                         && peers.dismiss(MemberList.urlOf(asked.get()), list.clusterId(), member.getId());

@@ -289,6 +289,12 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 : line.replaceAll("--rebuild-from-peers(=\\w+)?", "'cluster rebuild'");
     }
 
+    /** A server's error without what it advises an operator. */
+    static String withoutAdvice(String error) {
+        var advice = ADVICE_TO_REBUILD.matcher(error);
+        return advice.find() ? error.substring(0, advice.start()) : error;
+    }
+
     /**
      * The current state.
      *

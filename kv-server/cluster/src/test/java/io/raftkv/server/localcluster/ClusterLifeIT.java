@@ -56,6 +56,18 @@ class ClusterLifeIT {
         patiently().until(() -> launch(List.of(), "rebuild", "n3").waitFor() == 0);
         put("n3");
 
+        cluster(0, "kill", "n3");
+        var diagnose = new ProcessBuilder(
+                        "../../kv-client/bin/kvctl",
+                        "--endpoints=" + state().member("n1").endpoint(),
+                        "diagnose")
+                .redirectErrorStream(true);
+        diagnose.environment().put("raftkv_accept_old_build", "yes");
+        patiently()
+                .untilAsserted(() -> assertThat(output(1, diagnose.start()))
+                        .contains("cluster restart n3")
+                        .doesNotContain("journalctl", "--rebuild-from-peers"));
+
         cluster(0, "stop");
         damage("n1");
         damage("n2");
@@ -77,6 +89,9 @@ class ClusterLifeIT {
 
         assertThat(cluster(0, "--detach", mode)).contains("n2 leads").doesNotContain("n1");
         assertThat(cluster(0, "add")).contains("n1 has caught up");
+        if (!isPlain) {
+            assertThat(cluster(0, "endpoints", "A").split(",", -1)).hasSize(2);
+        }
         put("n1");
     }
 
@@ -119,9 +134,10 @@ class ClusterLifeIT {
         }
     }
 
-    @Test
-    void clusterWithUsersNamesTheCommandsThatRootMustRun() throws Exception {
-        cluster(0, "--detach", "--free-ports", "--size=1");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clusterWithUsersNamesTheCommandsThatRootMustRun(boolean isPlain) throws Exception {
+        cluster(0, "--detach", "--free-ports", "--size=1", "--plain=" + isPlain);
         var root = new Credentials("root", "secret");
         try (var anonymous = clientOf("n1")) {
             anonymous.auth().addUser(root);
@@ -192,6 +208,13 @@ class ClusterLifeIT {
         assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
                 .isNotBlank()
                 .doesNotContain("\tat ", "Exception", "slow machine");
+    }
+
+    @Test
+    void dataOfAnAddedServerIsNotIgnoredIfTheListOfServersIsGone() throws Exception {
+        Files.createDirectories(directory.resolve("data/n4"));
+
+        assertThat(cluster(2, "--detach", "--free-ports")).contains("has the data of n4");
     }
 
     @Test

@@ -323,11 +323,14 @@ class LivePageTruthTest {
     void pausedLeaderIsNotShownAsOne() throws Exception {
         String old = succeed("leader").strip();
         succeed("pause", old);
-
-        eventually(() -> assertThat(texts("#logs tbody th"))
+        Check hasOneLeader = () -> assertThat(texts("#logs tbody th"))
                 .contains(old + " paused")
                 .filteredOn(row -> row.contains("leader"))
-                .hasSize(1));
+                .hasSize(1);
+
+        eventually(hasOneLeader);
+        press("present");
+        hasOneLeader.run();
     }
 
     @Test

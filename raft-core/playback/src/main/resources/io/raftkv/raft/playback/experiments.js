@@ -16,13 +16,13 @@ const EXPERIMENTS = [
         },
         steps: [
             ["Write at the leader", run => run.put(run.leader, "survivor", run.unique)],
-            ["Kill the leader", run => run.fault("kill", run.leader).then(() => run.newLeader())],
+            ["Kill the leader", run => run.fault("kill", run.stillLeading()).then(() => run.newLeader())],
             ["Read at the new leader", run => run.get(run.successor, "survivor", run.unique)],
             ["Restart the old leader", run => run.fault("restart", run.leader).then(() => run.told(`${run.leader} follows`))],
         ],
         insight: run => `${run.saw("SUSPECT_LEADER")
             ? "The dead leader refused connections, so the others did not have to wait for a whole election timeout."
-            : "The others heard nothing from the leader for an election timeout."
+            : run.saw("ASK_BEFORE_ELECTION") ? "The others heard nothing from the leader for an election timeout." : "The others began an election."
         } They elected ${run.successor}, which had the write. The old leader returned as a follower.`,
     },
     {
@@ -204,6 +204,7 @@ class Experiments extends Lesson {
             if (results.length === 0) {
                 await this.prepare();
             }
+            this.events = [];
             results.push(await chosen.steps[results.length][1](this));
         } catch (thrown) {
             problem = thrown.message;
@@ -235,8 +236,6 @@ class Experiments extends Lesson {
         this.others = live.servers.map(server => nameOf(server.id)).filter(name => name !== this.leader);
         this.follower = this.others[0];
         this.unique = String(leader.commitIndex);
-        this.rules.clear();
-        this.events = [];
     }
 
     // What the steps are made of.
@@ -278,7 +277,7 @@ class Experiments extends Lesson {
 
     /** Writes at the leader during a fault that keeps it from committing. */
     putInVain(fault, key, value) {
-        return this.expect(this.leader, this.live.putDuring(fault, this.leader, key, value), "an unknown outcome",
+        return this.expect(this.leader, this.live.putDuring(fault, this.stillLeading(), key, value), "an unknown outcome",
             ({text}) => text.startsWith("outcome unknown"));
     }
 
@@ -291,9 +290,20 @@ class Experiments extends Lesson {
         return this.expect(server, this.live.panel.request("get", server, key), "no answer", ({text, isRefused}) => isRefused && text.startsWith("no answer"));
     }
 
+    /** The name of the first leader, which a fault is about to depose. What has happened until now is not the fault's doing. */
+    stillLeading() {
+        const {leader} = this.live;
+        if (!leader || nameOf(leader.id) !== this.leader) {
+            throw new Error(`${this.leader} does not lead any more`);
+        }
+        this.term = leader.term;
+        this.rules.clear();
+        return this.leader;
+    }
+
     async newLeader() {
         const leader = await this.until("a new leader", () =>
-            this.live.servers.find(({id, role, running}) => running && role === "LEADER" && nameOf(id) !== this.leader));
+            this.live.servers.find(({id, role, running, term}) => running && role === "LEADER" && term > this.term && nameOf(id) !== this.leader));
         this.successor = nameOf(leader.id);
         return `${this.successor} leads term ${leader.term}`;
     }
@@ -306,7 +316,7 @@ class Experiments extends Lesson {
         return server.commitIndex;
     }
 
-    /** Waits for an event of this experiment that begins with these words. */
+    /** Waits for an event of this step that begins with these words. */
     told(words) {
         return this.until(`“${words} …”`, () => this.events.findLast(text => text.startsWith(words)));
     }

@@ -218,7 +218,7 @@ class Live {
         this.isFollowing = false;
         this.forgotten = this.recording.forgotten;
         this.play.playBack(this.recording, moment - this.forgotten);
-        if (rule) {
+        if (rule && server) {
             why.choose({server, name: rule});
         }
     }
@@ -312,11 +312,6 @@ class Live {
 
     isPaused(server) {
         return server.running && this.present.paused.includes(nameOf(server.id));
-    }
-
-    /** What is true of a server now although its steps do not say so: "paused", "unknown", or undefined. */
-    conditionOf(server) {
-        return !this.isFollowing ? undefined : this.lost ? "unknown" : this.isPaused(server) ? "paused" : undefined;
     }
 
     /** The buttons on a server's card. The past cannot be changed, so it has none. */

@@ -1,12 +1,18 @@
+/** What is true of a server although its state does not say so: "paused", "unknown", or undefined. */
+function conditionOf(server) {
+    const isPaused = live?.isFollowing ? live.isPaused(server) : server.running && server.isPaused;
+    return live?.isFollowing && live.lost ? "unknown" : isPaused ? "paused" : undefined;
+}
+
 /** The role by which a server is drawn. A paused one has none, whatever it was before. */
 function shownRole(server) {
-    return live?.conditionOf(server)?.toUpperCase() ?? (server.running ? server.role : "DOWN");
+    return conditionOf(server)?.toUpperCase() ?? (server.running ? server.role : "DOWN");
 }
 
 /** What a recorded server is, in a word or two. */
 function stateText(server) {
     const role = server.isLearner ? "learner" : server.isMember || server.role === "LEADER" ? ROLES[server.role] : "no member";
-    return live?.conditionOf(server) ?? (!server.isObserved ? "not recorded" : server.running ? role : "down");
+    return conditionOf(server) ?? (!server.isObserved ? "not recorded" : server.running ? role : "down");
 }
 
 /** The servers, with the messages on their way between them. */
@@ -133,7 +139,7 @@ class Network {
 
     /** A recorded server has no buttons, unless it runs now. */
     fillRecorded(card, server, view) {
-        const acts = server.running && !live?.conditionOf(server);
+        const acts = server.running && !conditionOf(server);
         fill(card,
             el("h2", {}, el("span", {class: "name", title: nameOf(server.id)}, nameOf(server.id)), el("small", {}, stateText(server))),
             server.isObserved && (server.running || server.term > 0) && el("p", {class: server.commitIndex > 999 && server.role === "LEADER" ? "facts long" : "facts"},

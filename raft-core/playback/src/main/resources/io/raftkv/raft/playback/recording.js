@@ -168,6 +168,10 @@ class Recording {
         if (line.cuts) {
             this.cuts = line.cuts.map(link => link.map(name => this.names.numberOf(name))).filter(([from, to]) => from && to);
         }
+        if (line.paused !== undefined && this.servers.has(this.names.of(line.server))) {
+            const id = this.names.of(line.server);
+            this.servers.set(id, {...this.servers.get(id), isPaused: line.paused});
+        }
         if (line.servers) {
             this.castServers(line.servers);
         } else if (isStart(line)) {
@@ -345,7 +349,7 @@ class Recording {
         const received = line.input?.message && this.take(at);
         const message = line.input?.message && this.message(line.input.message);
         const old = this.servers.get(id) ?? {...UNKNOWN_SERVER, id, isObserved: true};
-        let server = {...old, ...this.changedState(line.after), running: true};
+        let server = {...old, ...this.changedState(line.after), running: true, isPaused: false};
         server.votes = votesAfter(old, server, line, message);
         server.peers = line.reached ? old.peers : (line.progress ?? line.followers)?.map(peer => ({...peer, id: this.names.of(peer.server)}))
             .sort((a, b) => a.id - b.id);

@@ -240,7 +240,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.MEMBER_DOWN,
                     name + " is down: " + reason,
-                    isLocalCluster()
+                    facts.isLocalCluster()
                             ? "run 'kv-server/bin/cluster restart " + member.name() + "'. "
                                     + rebuild(member, "If its data is damaged")
                             : isRaftKv()
@@ -249,16 +249,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         }
     }
 
-    private boolean isLocalCluster() {
-        return facts.servers().stream()
-                .anyMatch(
-                        server -> !server.metrics().all("raftkv_local_cluster").isEmpty());
-    }
-
     private String rebuild(Member member, String condition) {
-        String how = isLocalCluster()
-                ? "run 'kv-server/bin/cluster rebuild " + member.name() + "'"
-                : "start it with --rebuild-from-peers=" + Long.toHexString(member.id());
+        String how = facts.rebuild(member.id(), "start it with %s");
         return facts.servers().stream().anyMatch(ServerFacts::servesClients)
                 ? condition + ", " + how
                 : "It can be rebuilt only when the cluster has a majority again";
@@ -373,7 +365,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.DATA_LOST,
                     facts.name(member.id())
                             + " has lost entries that it had acknowledged: it runs with an older copy of its data, or its disk ignores fsync",
-                    "stop it, and start it with --rebuild-from-peers=" + id
+                    facts.rebuild(member.id(), "stop it, and start it with %s")
                             + ". A new leader would only hide the problem");
         }
     }

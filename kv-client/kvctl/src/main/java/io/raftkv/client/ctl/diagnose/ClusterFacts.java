@@ -87,6 +87,30 @@ record ClusterFacts(
                 .orElse("member " + hex);
     }
 
+    /** Whether {@code kv-server/bin/cluster} has started the servers, so that the user has its commands, and no flags to set. */
+    boolean isLocalCluster() {
+        return servers.stream()
+                .anyMatch(
+                        server -> !server.metrics().all("raftkv_local_cluster").isEmpty());
+    }
+
+    /**
+     * How to rebuild a member.
+     *
+     * @param id 0 if the user must find it out
+     * @param withFlag the advice for servers that the user starts, with {@code %s} for the flag
+     */
+    String rebuild(long id, String withFlag) {
+        String name = members.stream()
+                .filter(member -> member.id() == id)
+                .map(Member::name)
+                .findFirst()
+                .orElse("NAME");
+        return isLocalCluster()
+                ? "run 'kv-server/bin/cluster rebuild " + name + "'"
+                : withFlag.formatted("--rebuild-from-peers=" + (id == 0 ? "ID" : Long.toHexString(id)));
+    }
+
     String name(ServerFacts server) {
         return name(server.id());
     }

@@ -78,8 +78,8 @@ record Differences(ClusterFacts facts, Consumer<Finding> findings) {
                 report(
                         Problem.DATA_DIFFERS,
                         "the members have different data: " + print(groups),
-                        "start the member that differs from the majority with --rebuild-from-peers=ID. If no majority"
-                                + " agrees, restore a backup");
+                        facts.rebuild(0, "start the member that differs from the majority with %s")
+                                + ". If no majority agrees, restore a backup");
             }
         }
     }

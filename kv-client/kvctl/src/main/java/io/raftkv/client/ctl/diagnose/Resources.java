@@ -122,8 +122,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                                 + " differs from that of the others",
                         isGone(member)
                                 ? "that member has left the cluster, so " + disarm
-                                : "start that member with --rebuild-from-peers="
-                                        + (member == 0 ? "ID" : Long.toHexString(member)) + ", then " + disarm);
+                                : facts.rebuild(member, "start that member with %s") + ", then " + disarm);
             default ->
                 report(Problem.ALARM, "the alarm " + type + " is active for " + name, "read its log, then " + disarm);
         }

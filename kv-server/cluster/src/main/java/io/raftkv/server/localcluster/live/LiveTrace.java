@@ -131,7 +131,7 @@ public final class LiveTrace implements AutoCloseable {
             publish(new Event(line.text(), sentences, ""));
         } else {
             skipped++;
-            sentences.forEach(sentence -> sayWhileSkipping(sentence.text()));
+            sentences.forEach(this::sayWhileSkipping);
         }
     }
 
@@ -152,7 +152,7 @@ public final class LiveTrace implements AutoCloseable {
 
     private void endSecond(long now) {
         if (isSkipping) {
-            sayWhileSkipping("Heavy load: " + skipped + " steps are left out.");
+            sayWhileSkipping(new Sentence("Heavy load: " + skipped + " steps are left out.", null));
             states.names().stream()
                     .filter(name -> !stopped.contains(name))
                     .forEach(name -> publish(Event.ofTrace(states.line(name))));
@@ -163,8 +163,8 @@ public final class LiveTrace implements AutoCloseable {
         secondBegan = now;
     }
 
-    private void sayWhileSkipping(String sentence) {
-        say(Map.of("said", sentence, "skipped", skipped), sentence, "skipped");
+    private void sayWhileSkipping(Sentence sentence) {
+        publish(new Event(line(Map.of("said", sentence.text(), "skipped", skipped)), List.of(sentence), "skipped"));
     }
 
     private void say(Map<String, Object> fields, String sentence, String topic) {
@@ -222,6 +222,12 @@ public final class LiveTrace implements AutoCloseable {
         poll();
         lastCuts = cuts;
         say(Map.of("said", sentence, "cuts", cuts), sentence, "cuts");
+    }
+
+    /** A server has been paused, or is about to resume. */
+    public synchronized void paused(String name, boolean isPaused, String sentence) throws IOException {
+        poll();
+        say(Map.of("said", sentence, "server", idOrName(name), "paused", isPaused), sentence, name);
     }
 
     private String line(Map<String, Object> fields) {
