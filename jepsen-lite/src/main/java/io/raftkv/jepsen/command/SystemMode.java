@@ -4,6 +4,7 @@ import io.raftkv.jepsen.campaign.Campaign;
 import io.raftkv.jepsen.campaign.Coverage;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.system.internal.SystemDescription;
@@ -59,19 +60,29 @@ record SystemMode(RunCommand run, Path file) implements Mode {
         if (!isSearch) {
             return campaign.runEach(systemWorld::open, seed -> run.planOf(random.apply(seed)), run.runs);
         } else if (!choosesFaults) {
-            return campaign.search(systemWorld::open, seed -> random.apply(seed).checks(SystemWorld.CHECKS), 1);
+            return campaign.search(systemWorld::open, seed -> withChecks(random.apply(seed)), 1);
         }
         campaign.announce(describePlan(systemWorld, usual));
         return campaign.search(
                 systemWorld::open,
                 seed -> {
                     List<String> next = nextKinds(systemWorld, plan, usual.nodes(), seed - run.flags.seed());
-                    return (next.isEmpty()
+                    return withChecks(
+                            next.isEmpty()
                                     ? random.apply(seed)
-                                    : run.flags.changed(description.test(String.join("+", next), seed), description))
-                            .checks(SystemWorld.CHECKS);
+                                    : run.flags.changed(description.test(String.join("+", next), seed), description));
                 },
                 1);
+    }
+
+    /**
+     * Only sequences over roles get the check of failovers. It pauses each server before the faults, which can hide their effect: a Redis
+     * Sentinel that was paused starts no failover for 30 s.
+     */
+    private static TestSpec withChecks(TestSpec spec) {
+        return List.of(spec.nemesis().split("\\+", -1)).contains(RoleSequences.NAME)
+                ? spec.checks(SystemWorld.CHECKS)
+                : spec;
     }
 
     /**
