@@ -143,7 +143,7 @@ public final class RequestText implements CommandText {
         return isPrintable(character.codePointAt(0))
                 && (part == JOINER
                         || part == NON_JOINER
-                        || Character.UnicodeBlock.of(part) == Character.UnicodeBlock.TAGS);
+                        || Character.UnicodeBlock.TAGS.equals(Character.UnicodeBlock.of(part)));
     }
 
     /** Whether a character is visible and has no side effect, such as reversing the text after it. */

@@ -132,8 +132,9 @@ public final class ClusterCommand implements Callable<Integer> {
                 .setExecutionExceptionHandler((failure, command, result) -> {
                     if (failure instanceof StartRefusedException) {
                         return refuse(failure.getMessage());
-                    } else if (failure instanceof UncheckedIOException trouble) {
-                        return refuse("cannot use the cluster's files: " + FileTrouble.reason(trouble.getCause()));
+                    } else if (failure instanceof UncheckedIOException
+                            && failure.getCause() instanceof IOException trouble) {
+                        return refuse("cannot use the cluster's files: " + FileTrouble.reason(trouble));
                     }
                     throw failure;
                 });
@@ -368,11 +369,18 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     private int control(List<String> words, Supplier<String> withoutSupervisor) {
+        var _ = execute(words, withoutSupervisor);
+        return OK;
+    }
+
+    /** Prints and returns what has happened. */
+    private String execute(List<String> words, Supplier<String> withoutSupervisor) {
         boolean isSupervised = SupervisorFile.ofRunning(dataDir).isPresent()
                 || (SupervisorFile.read(dataDir).isPresent()
                         && !Set.of("kill", "pause", "resume").contains(words.getFirst()));
-        out.println(isSupervised ? supervisor().send(words) : withoutSupervisor.get());
-        return OK;
+        String result = isSupervised ? supervisor().send(words) : withoutSupervisor.get();
+        out.println(result);
+        return result;
     }
 
     @Command(description = "Adds a server, which is a learner until it has caught up, and waits until it votes.")
@@ -419,12 +427,20 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Command(description = "Stops a server if it is running, and starts it again.")
     int restart(@Parameters(paramLabel = "N") String server) {
-        return control("restart", server);
+        return startAgain("restart", server);
     }
 
     @Command(description = "Replaces a server's member with a new one, which receives its data from the others.")
     int rebuild(@Parameters(paramLabel = "N") String server) {
-        return control("rebuild", server);
+        return startAgain("rebuild", server);
+    }
+
+    private int startAgain(String verb, String server) {
+        // The supervisor of a test waits for an election before it looks for a role, so the name comes from the answer.
+        cluster()
+                .awaitStart(execute(List.of(verb, server), () -> cluster().control(verb, server))
+                        .split(" ", 2)[0]);
+        return OK;
     }
 
     private ProcessCluster cluster() {

@@ -20,6 +20,9 @@ final class LogTail {
     /** What a server says after the reason for its end. */
     private static final Pattern STOPPING = Pattern.compile("\\S+ INFO  \\S+ - (server )?stopp(ing|ed).*");
 
+    /** Enough for the last line and a stack trace after it. */
+    private static final int END_BYTES = 64 << 10;
+
     private final Path file;
     private final ByteArrayOutputStream unfinishedLine = new ByteArrayOutputStream();
     private long position;
@@ -28,6 +31,14 @@ final class LogTail {
     LogTail(Path file) {
         this.file = file;
         this.position = length(file);
+    }
+
+    /** The {@link #lastLine} of a whole file. */
+    static String lastLineOf(Path file) {
+        var tail = new LogTail(file);
+        tail.position = Math.max(0, tail.position - END_BYTES);
+        var _ = tail.newLines();
+        return tail.lastLine();
     }
 
     /** The lines completed since the last call. */

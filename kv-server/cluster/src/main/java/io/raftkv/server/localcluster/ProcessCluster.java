@@ -26,7 +26,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
 
     /** Begins with the clause that tells how to rebuild this member, and not another one. */
     private static final Pattern ADVICE_TO_REBUILD =
-            Pattern.compile("(; |\\. )(?:(?!; |\\. ).)*(--rebuild-from-peers|rebuild the member from its peers)");
+            Pattern.compile("(; |\\. )(?:(?!; |\\. ).)*(--rebuild-from-peers|replace-member\\.md|Check --data-dir)");
 
     private static final Set<String> ROLES = Set.of("leader", "follower");
 
@@ -230,7 +230,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         long id = idOf(member);
         var process = startAgain(member, whenDown, "--rebuild-from-peers=" + Long.toHexString(id));
         return member.name() + " is being rebuilt from the other servers: pid " + process.pid() + ", log "
-                + member.logFile(directory()) + "; its old data is kept in "
+                + member.logFile(directory()) + "; any old data is kept in "
                 + member.dataDir(directory()).resolve("damaged-*");
     }
 
@@ -287,6 +287,35 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         return advice.find()
                 ? line.substring(0, advice.start()) + "; repair it with: " + command("rebuild " + server)
                 : line.replaceAll("--rebuild-from-peers(=\\w+)?", "'cluster rebuild'");
+    }
+
+    /** For a server that has died, what to do; and why, if a restart would not help. */
+    String adviceAfterDeath(LocalMember server) {
+        String line = LogTail.lastLineOf(server.logFile(directory()));
+        return ADVICE_TO_REBUILD.matcher(line).find()
+                ? withLocalAdvice(server.name(), line)
+                : "start it with: " + command("restart " + server.name());
+    }
+
+    /**
+     * Waits until a server that has just been started answers, but not for one that idles without an answer.
+     *
+     * @throws StartRefusedException if it ends instead
+     */
+    void awaitStart(String name) {
+        var server = state().member(name);
+        var process = state().process(server);
+        var deadline = new ProgressDeadline(
+                STOP_TIMEOUT, () -> process.filter(LocalProcess::isBusy).isPresent());
+        try (var view = new ClusterView(List.of(server))) {
+            while (view.ask().isEmpty() && !deadline.hasPassed()) {
+                if (process.filter(LocalProcess::isAlive).isEmpty()) {
+                    throw new StartRefusedException(name + " has ended again; its last line: "
+                            + withLocalAdvice(name, LogTail.lastLineOf(server.logFile(directory()))));
+                }
+                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            }
+        }
     }
 
     /** A server's error without what it advises an operator. */

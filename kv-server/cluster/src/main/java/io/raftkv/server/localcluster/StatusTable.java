@@ -57,9 +57,7 @@ final class StatusTable {
                         + "; remove it with: " + cluster.command("remove " + MemberList.nameOf(member))));
         state.members().stream()
                 .filter(member -> process(state, member).equals("dead"))
-                .forEach(member -> out.println(member.name() + " is down; start it with '"
-                        + cluster.command("restart " + member.name()) + "', or with 'rebuild' if "
-                        + member.logFile(cluster.directory()) + " reports damage"));
+                .forEach(member -> out.println(member.name() + " is down; " + cluster.adviceAfterDeath(member)));
         return text.toString().strip();
     }
 

@@ -62,6 +62,20 @@ class ClusterFileTest {
     }
 
     @Test
+    void adviceToAnOperatorBecomesACommandOfTheLocalCluster() {
+        var cluster = new ProcessCluster(
+                new ClusterFile(directory), new ServerLauncher(directory, member -> Map.of()), System.out);
+
+        for (String advice : List.of(
+                ". Rebuild this member (see 'A damaged member' in kv-server/docs/replace-member.md), or restore a copy",
+                ". Check --data-dir. If the data is lost, rebuild this member with --rebuild-from-peers=9b37",
+                "; start it with --rebuild-from-peers=9b37")) {
+            assertThat(cluster.withLocalAdvice("n2", "n2/1.log is damaged" + advice))
+                    .isEqualTo("n2/1.log is damaged; repair it with: " + cluster.command("rebuild n2"));
+        }
+    }
+
+    @Test
     void aDamagedFileIsNamed() throws Exception {
         for (var damaged : new String[] {"", "{", "[]", "{\"members\": [{\"name\": \"n1\"}]}"}) {
             Files.writeString(directory.resolve("cluster.json"), damaged);

@@ -52,7 +52,8 @@ class ClusterLifeIT {
         assertThat(cluster(0, "--detach"))
                 .contains("n3 died", "cluster rebuild n3", "runs without n3")
                 .doesNotContain("slow machine", "replace-member.md", "--rebuild-from-peers");
-        assertThat(cluster(0, "status")).contains("n3 is down");
+        assertThat(cluster(0, "status")).contains("n3 is down", "cluster rebuild n3");
+        assertThat(cluster(2, "restart", "n3")).contains("n3 has ended again", "cluster rebuild n3");
         patiently().until(() -> launch(List.of(), "rebuild", "n3").waitFor() == 0);
         put("n3");
 

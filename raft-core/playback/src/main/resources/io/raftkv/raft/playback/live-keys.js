@@ -30,7 +30,7 @@ class LiveKeys {
         const servers = this.live.servers.map(server => {
             const name = nameOf(server.id);
             const condition = this.live.lost ? "unknown" : !server.running ? "down" : this.live.isPaused(server) ? "paused" : "";
-            return {name, trouble: troubles[name], silence: condition || (troubles[name] === "" ? "" : "no answer")};
+            return {name, trouble: troubles[name], silence: condition || (troubles[name] === undefined ? "…" : troubles[name] && "no answer")};
         });
         const heads = JSON.stringify(servers);
         if (heads !== this.heads) { // the field for the prefix must stay in place
