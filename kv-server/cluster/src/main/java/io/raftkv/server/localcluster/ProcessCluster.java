@@ -252,6 +252,10 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 .flatMap(other -> list.find(other).stream())
                 .filter(voters::contains)
                 .count();
+        // Whether the members that somebody else has started run, only the cluster can tell.
+        running += list.outside(state().members()).stream()
+                .filter(voters::contains)
+                .count();
         if (2 * running <= voters.size()) {
             throw new StartRefusedException("a rebuild of " + member.name() + " needs a majority of the "
                     + voters.size() + " voters without it, and has only " + running + "; see " + command("status"));
