@@ -30,6 +30,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,7 +170,8 @@ class FullDiskTest {
                     // Puts are refused at times, until the log is shortened.
                     await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> client.put(put) != null);
                 }
-                disk.resize(2 * DISK_MIB - 45);
+                // Whatever the log takes just now: without the last quarter of the reserve, even a compaction is refused.
+                disk.leave(Math.max(32, disk.free() - 45));
                 await().untilAsserted(() ->
                         assertThatThrownBy(() -> client.put("k", "")).hasMessageContaining("space exceeded"));
 
@@ -180,10 +182,15 @@ class FullDiskTest {
         }
     }
 
-    private static long logMib(TestServers cluster) throws IOException {
-        return (DataParts.sizeOf(cluster.data(1).resolve("raft"), any -> true)
-                        + DataParts.sizeOf(cluster.data(1).resolve("keyspaces/raft"), any -> true))
-                / MIB;
+    private static long logMib(TestServers cluster) {
+        return (sizeOf(cluster.data(1).resolve("raft")) + sizeOf(cluster.data(1).resolve("keyspaces/raft"))) / MIB;
+    }
+
+    /** Counts again if the running server deletes a file meanwhile. */
+    private static long sizeOf(Path directory) {
+        return await().pollDelay(Duration.ZERO)
+                .ignoreException(NoSuchFileException.class)
+                .until(() -> DataParts.sizeOf(directory, any -> true), _ -> true);
     }
 
     /** With short values, the tombstones of a deletion and of its compaction are as large as the data. */
@@ -254,8 +261,8 @@ class FullDiskTest {
         disk.leave(mib);
     }
 
-    private static long storeMib(TestServers cluster) throws IOException {
-        return DataParts.sizeOf(cluster.data(1).resolve("store"), any -> true) / MIB;
+    private static long storeMib(TestServers cluster) {
+        return sizeOf(cluster.data(1).resolve("store")) / MIB;
     }
 
     /** With {@code --wal-dir}, because the log's own disk then says nothing about the store's. */
