@@ -61,6 +61,13 @@ def stage_link(page: Path, link: str) -> str:
     return f"{path}.html"
 
 
+def anchor_of_method(file: Path, name: str) -> str:
+    """The part of a link that leads to a method, if the link's text names one of this Java file."""
+    found = re.search(rf"(?m)^ +(?!return |new )\w[^=(\n]* {re.escape(name.rpartition('.')[2])}\(.*[^;\n]$", file.read_text())
+    is_class = name == file.stem
+    return "" if is_class or not found else f"#line-0-{found.string.count('\n', 0, found.start()) + 1}"
+
+
 def excerpt(file: Path, method: str) -> str:
     """A Java method with its comment, as a block of code."""
     comment = r"(?:^    (?:/\*\*| \*|@).*\n)*"
@@ -87,7 +94,10 @@ def stage_page(page: Path) -> None:
     tree = SyntaxTreeNode(MARKDOWN.parse(text))
     for node in tree.walk(include_self=False):
         for name in {"href", "src"} & node.attrs.keys():
-            node.attrs[name] = stage_link(page, str(node.attrs[name]))
+            link = str(node.attrs[name])
+            node.attrs[name] = stage_link(page, link)
+            if link.endswith(".java") and ":" not in link and [child.type for child in node.children] == ["code_inline"]:
+                node.attrs[name] = f"{node.attrs[name]}{anchor_of_method(page.parent / link, node.children[0].content)}"
     blocks = []
     for node in tree.children:
         if node.type == "heading":

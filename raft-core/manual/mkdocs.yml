@@ -12,7 +12,8 @@ markdown_extensions:
   - toc:
       permalink: true
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # GitHub's anchors
-  - pymdownx.highlight
+  - pymdownx.highlight:
+      line_spans: line # links lead to the line of a method
   - pymdownx.superfences:
       custom_fences:
         - name: mermaid
@@ -44,6 +45,8 @@ nav:
           - raft-core/docs/one-file.md
           - raft-core/src/main/java/io/raftkv/raft/core/README.md
           - raft-core/docs/tour.md
+          - raft-core/docs/scripts.md
+          - raft-core/docs/change-the-core.md
           - raft-core/docs/debugging.md
           - raft-core/docs/recordings.md
       - Exercises:

@@ -6,6 +6,7 @@ VARIATIONS = ""
 NO_OP, ONE_ENTRY, OPTIMISTIC, FORWARD, STICKY, LAZY, SLOW, READ_INDEX, PRE_VOTE, LEASE = (
     name in VARIATIONS for name in "no-op one-entry optimistic forward sticky lazy slow read-index pre-vote lease".split()
 )
+FOLLOWER_READ = "follower-read" in VARIATIONS  # needs no-op
 TIMEOUT, HEARTBEAT = (500, 100) if SLOW else (150, 50)
 
 
@@ -33,6 +34,10 @@ class Raft:
         for kind in self.handlers:
             node.on(kind, self.receive)
         node.on("Forward", lambda _, m: self.on_request(m["request"]) if self.role == "leader" else None)
+        self.asking: dict[str, list[Json]] = {}
+        self.answered: list[tuple[int, Json]] = []
+        node.on("Ask", self.on_ask)
+        node.on("Answer", self.on_answer)
         node.on_request(self.on_request)
         self.reset_timer()
 
@@ -180,7 +185,10 @@ class Raft:
                     self.commit(n)
             while self.reads and self.is_majority(1 + sum(r >= self.reads[0][0] for r in self.rounds.values())):
                 _, read = self.reads.pop(0)
-                self.node.reply(read, self.execute(read))
+                if "asker" in read:
+                    self.send(read["asker"], "Answer", token=read["token"], index=self.applied)
+                else:
+                    self.node.reply(read, self.execute(read))
         else:
             self.next[sender] = max(self.match[sender] + 1, min(before, m["index"]))
         if not LAZY and before != self.next[sender] <= self.last():
@@ -188,6 +196,10 @@ class Raft:
 
     def on_request(self, request: Json) -> None:
         if self.role != "leader":
+            if FOLLOWER_READ and self.leader and request["type"] == "read":
+                token = f"{request['client']} {request['serial']}"
+                self.asking.setdefault(token, []).append(request)
+                return self.send(self.leader, "Ask", token=token)
             if FORWARD and self.leader:
                 self.waiting.append(request)
                 self.send(self.leader, "Forward", request=request)
@@ -203,6 +215,21 @@ class Raft:
             self.save()  # the request
         self.replicate()
 
+    def on_ask(self, sender: str, m: Json) -> None:
+        if self.role == "leader" and self.term_at(self.applied) == self.term:
+            self.round += 1
+            self.reads.append((self.round, {"asker": sender, "token": m["token"]}))
+            self.replicate()
+
+    def on_answer(self, _: str, m: Json) -> None:
+        self.answered += [(m["index"], read) for read in self.asking.pop(m["token"], [])]
+        self.serve_answered()
+
+    def serve_answered(self) -> None:
+        for ready in [each for each in self.answered if each[0] <= self.applied]:
+            self.answered.remove(ready)
+            self.node.reply(ready[1], self.execute(ready[1]))
+
     def has_lease(self) -> bool:
         promises = sum(self.node.now < sent + TIMEOUT for sent in self.rounds.values())
         return self.term == self.term_at(self.applied) and self.is_majority(1 + promises)
@@ -212,6 +239,7 @@ class Raft:
             self.applied += 1
             if request := self.log[self.applied - self.base - 1].get("command"):
                 self.apply(request)
+        self.serve_answered()
         if 0 < self.node.max_log <= self.applied - self.base:
             position = {"lastIncludedIndex": self.applied, "lastIncludedTerm": self.term_at(self.applied)}
             self.log, self.base = self.log[self.applied - self.base :], self.applied

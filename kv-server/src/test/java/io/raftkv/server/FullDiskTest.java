@@ -170,7 +170,8 @@ class FullDiskTest {
                     // Puts are refused at times, until the log is shortened.
                     await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> client.put(put) != null);
                 }
-                // Whatever the log takes just now: without the last quarter of the reserve, even a compaction is refused.
+                // Whatever the log takes just now: without the last quarter of the reserve, even a compaction is
+                // refused.
                 disk.leave(Math.max(32, disk.free() - 45));
                 await().untilAsserted(() ->
                         assertThatThrownBy(() -> client.put("k", "")).hasMessageContaining("space exceeded"));

@@ -43,7 +43,7 @@ record EtcdMode(RunCommand run) implements Mode {
             "--conditions");
 
     /** They only restrict a search. */
-    private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis");
+    private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis", "--nodes");
 
     @Override
     public Conclusion test() throws IOException, InterruptedException {
@@ -95,11 +95,13 @@ record EtcdMode(RunCommand run) implements Mode {
             throw run.badUsage("--endpoints allows one test, because each test needs a new store; omit --within");
         }
         String workload = run.isGiven("--workload") ? run.flags.workload() : null;
-        TestGenerator draw = run.validated(() -> new TestGenerator(workload, run.flags.nemesis()));
+        int servers = run.isGiven("--nodes") ? run.flags.first(null, 0).nodes() : 0;
+        TestGenerator draw = run.validated(() -> new TestGenerator(workload, run.flags.nemesis(), servers));
         String title = options.program().name();
         if (run.world.equals(RunCommand.PROCESSES)) {
-            if (!run.checks.isEmpty()) {
-                throw run.badUsage("--checks with --world process describes one test; omit --within");
+            if (!run.checks.isEmpty() || servers > 0) {
+                throw run.badUsage((servers > 0 ? "--nodes" : "--checks")
+                        + " with --world process describes one test; omit --within");
             }
             var real = ProcessTestGenerator.of(options, workload, run.flags.nemesis());
             Coverage plan = Coverage.ofRetried(real.kinds()).workloads(real.workloads());
@@ -130,6 +132,7 @@ record EtcdMode(RunCommand run) implements Mode {
             // Add runs with real processes, unless the user has chosen something that may be impossible with them.
             if (!run.isGiven("--world")
                     && !run.isGiven("--nemesis")
+                    && servers == 0
                     && (workload == null || !Workloads.create(workload).isOnlySimulated())) {
                 campaign.announce(
                         "  real processes: the same tests with servers on loopback, if the search lasts a minute or more");

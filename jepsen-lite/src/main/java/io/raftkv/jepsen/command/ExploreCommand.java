@@ -3,10 +3,14 @@ package io.raftkv.jepsen.command;
 import io.raftkv.jepsen.explore.Bounds;
 import io.raftkv.jepsen.explore.Search;
 import io.raftkv.jepsen.explore.StateSpace;
+import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.playback.RunRecording;
+import io.raftkv.raft.world.Action;
+import io.raftkv.raft.world.Script;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -154,9 +158,14 @@ final class ExploreCommand extends Subcommand {
                     found.guarantee() + " is broken: " + found.what(),
                     "");
             out().println(ExplorerPage.offer(RunRecording.of(heading, found.explorerRun())));
+            List<String> parts = List.of(found.explorerRun().split("\\."));
+            var script = Script.of(
+                    Integer.parseInt(parts.getFirst()),
+                    Elections.WITH_PRE_VOTE,
+                    parts.stream().skip(1).map(Action::parse).toList());
             out().println(
-                            "To try other steps, open the explorer (raft-core/bin/explorer), and add this to its address: #"
-                                    + found.explorerRun());
+                            "To try other steps, save this script, and play it with raft-core/bin/scenario or in the explorer:");
+            out().print(script.toString().indent(4));
         }
         return JepsenLite.VIOLATION;
     }

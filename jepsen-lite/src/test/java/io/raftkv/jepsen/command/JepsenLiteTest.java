@@ -22,7 +22,7 @@ class JepsenLiteTest extends CommandTest {
         assertThat(text(out))
                 .containsPattern("no violation: \\d+ states within \\d+ events, .*, which is all there is");
         assertThat(run("explore", "--servers=9")).isEqualTo(2);
-        assertThat(text(err)).contains("the number of servers is 9, but must be from 2 to 4");
+        assertThat(text(err)).contains("the number of servers is 9, but must be from 2 to 5");
     }
 
     @ParameterizedTest
@@ -129,8 +129,8 @@ class JepsenLiteTest extends CommandTest {
 
     @Test
     void searchDrawsWhatOneTestWouldDescribe() {
-        assertThat(run("run", "--within=1s", "--nodes=3")).isEqualTo(2);
-        assertThat(text(err)).contains("--nodes describes one test, but --within chooses another one for each seed");
+        assertThat(run("run", "--within=1s", "--clients=3")).isEqualTo(2);
+        assertThat(text(err)).contains("--clients describes one test, but --within chooses another one for each seed");
     }
 
     @Test

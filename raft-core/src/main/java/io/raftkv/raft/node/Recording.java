@@ -147,6 +147,14 @@ public final class Recording {
         text.append(Json.line(fields(now, Map.of("said", comment))));
     }
 
+    /** From now on, the links between these pairs of servers are cut, and no others. */
+    public void cut(List<List<Long>> links) {
+        var names = links.stream()
+                .map(link -> link.stream().map(String::valueOf).toList())
+                .toList();
+        text.append(Json.line(new TreeMap<>(Map.of("said", "", "cuts", names))));
+    }
+
     /** Something was checked and is true. */
     public void confirmed(String claim) {
         text.append(Json.line(Map.of("confirmed", claim)));

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * <p>Snapshots, membership changes, transfers and leases need a leader. If the bounds allow any of them, the search
  * begins after the first election, so that its depth is spent on them.
  *
- * @param servers the number of servers, 2 to 4
+ * @param servers the number of servers, 2 to 5
  * @param terms the highest term
  * @param commands the number of commands that clients propose
  * @param reads the number of linearizable reads that clients request
@@ -42,7 +42,7 @@ public record Bounds(
 
     /** Checks the values. */
     public Bounds {
-        require(servers, "servers", 2, 4);
+        require(servers, "servers", 2, 5);
         require(terms, "terms", 1, MAX);
         require(commands, "commands", 0, MAX);
         require(reads, "reads", 0, MAX);

@@ -384,7 +384,7 @@ public final class HtmlReport {
     private void messages() {
         if (!input.messageDiagram().isEmpty()) {
             section("messages", "Messages");
-            new MessageDrawing(input.messageDiagram()).draw(html);
+            MessageFigure.write(input.messageDiagram(), html);
             html.close();
         }
     }

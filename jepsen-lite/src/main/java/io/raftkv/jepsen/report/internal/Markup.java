@@ -61,6 +61,13 @@ final class Markup {
         return this;
     }
 
+    /** Adds one of our own scripts, which may contain any sign. HTML takes the marks around it for comments. */
+    Markup script(String code) {
+        open("script");
+        out.append("//<![CDATA[\n").append(code).append("\n//]]>");
+        return close();
+    }
+
     private StringBuilder startTag(String element, String... attributes) {
         out.append('<').append(element);
         for (int at = 0; at < attributes.length; at += 2) {

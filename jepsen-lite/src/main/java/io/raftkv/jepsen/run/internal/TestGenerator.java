@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param workload the only workload; null to draw one
  * @param nemesis the only faults, as in a {@link TestSpec}; null to draw some
+ * @param servers the only number of servers; 0 to draw one
  */
 public record TestGenerator(
-        @Nullable String workload, @Nullable String nemesis) {
+        @Nullable String workload, @Nullable String nemesis, int servers) {
 
     /** No store survives it, so it would be found every time. */
     private static final String DEADLY = "disk-lost-writes";
@@ -93,26 +94,40 @@ public record TestGenerator(
         if (workload != null && nemesis != null) {
             var _ = TestSpec.of(workload, nemesis, 1);
         }
+        for (String kind : nemesis == null || servers == 0 ? List.<String>of() : Nemeses.names(nemesis)) {
+            if (FaultAim.fewestServers(kind) > servers) {
+                throw new IllegalArgumentException(
+                        "the fault " + kind + " needs " + FaultAim.fewestServers(kind) + " servers; raise --nodes");
+            }
+        }
+    }
+
+    /** Draws the number of servers, too. */
+    public TestGenerator(@Nullable String workload, @Nullable String nemesis) {
+        this(workload, nemesis, 0);
     }
 
     /** Draws the test of a seed. */
     public TestSpec test(long seed) {
         var random = new SplittableRandom(seed).split();
         if (workload == null
-                ? needsKeyspaces() || Math.floorMod(seed, SEEDS_PER_KEYSPACES) == 0
+                ? needsKeyspaces() || (servers == 0 && Math.floorMod(seed, SEEDS_PER_KEYSPACES) == 0)
                 : workload.equals(KeyspacesWorkload.NAME)) {
             return ofKeyspaces(random, seed);
         }
         String drawnWorkload = anyOf(random, WORKLOADS);
         String chosenWorkload = workload == null ? drawnWorkload : workload;
         String drawnNemesis = faults(random, chosenWorkload);
-        int nodes = anyOf(random, NODES);
+        int nodes = servers == 0 ? anyOf(random, NODES) : servers;
         int clients = random.nextInt(1, 13);
         int rate = 5 << random.nextInt(7); // some bugs show only if no other request follows soon
         long seconds = random.nextLong(10, 30);
         String faults = nemesis != null
                 ? nemesis
-                : fitting(drawnNemesis, nodes) + (random.nextInt(TESTS_PER_LEARNER) == 0 ? "+" + FaultAim.LEARNER : "");
+                : fitting(drawnNemesis, nodes)
+                        + (random.nextInt(TESTS_PER_LEARNER) == 0 && fits(FaultAim.LEARNER)
+                                ? "+" + FaultAim.LEARNER
+                                : "");
         var aim = new FaultAim(Nemeses.names(faults));
         nodes = aim.kinds().stream().mapToInt(FaultAim::fewestServers).reduce(nodes, Math::max);
         int fewestClients = chosenWorkload.equals("stale-read") ? 2 : 1; // its first client only writes
@@ -142,7 +157,7 @@ public record TestGenerator(
         }
         return Stream.concat(
                         needsKeyspaces() ? Stream.of() : WORKLOADS.stream().distinct(),
-                        Stream.of(KeyspacesWorkload.NAME))
+                        servers == 0 || needsKeyspaces() ? Stream.of(KeyspacesWorkload.NAME) : Stream.of())
                 .toList();
     }
 
@@ -155,9 +170,13 @@ public record TestGenerator(
                         Nemeses.all().stream(),
                         workloads().contains(KeyspacesWorkload.NAME) ? Nemeses.ofKeyspaces().stream() : Stream.of())
                 .map(Nemesis::name)
-                .filter(name -> !name.equals(DEADLY))
+                .filter(name -> !name.equals(DEADLY) && fits(name))
                 .filter(name -> !name.equals(FaultAim.LEARNER) || !KeyspacesWorkload.NAME.equals(workload))
                 .toList();
+    }
+
+    private boolean fits(String kind) {
+        return servers == 0 || FaultAim.fewestServers(kind) <= servers;
     }
 
     private boolean needsKeyspaces() {
@@ -175,7 +194,7 @@ public record TestGenerator(
         return new TestSpec(
                 KeyspacesWorkload.NAME,
                 nemesis == null ? drawnNemesis : nemesis,
-                anyOf(random, MACHINES),
+                servers == 0 ? anyOf(random, MACHINES) : servers,
                 random.nextInt(3, 9), // a fault of clients may choose any of the first three
                 4 << random.nextInt(5),
                 Duration.ofSeconds(random.nextLong(10, 25)).plus(TestSpec.SETUP_OF_KEYSPACES),
@@ -183,13 +202,14 @@ public record TestGenerator(
                 Conditions.DRAWN);
     }
 
-    private static String faults(RandomGenerator random, String workload) {
+    private String faults(RandomGenerator random, String workload) {
         var names = new ArrayList<String>();
         for (Nemesis nemesis : Nemeses.all()) {
             boolean isOften = COMMON.contains(nemesis.name())
                     || (TIMED.contains(workload) && nemesis.name().startsWith("clock-"));
             int weight = isOften ? WEIGHT : 1;
-            names.addAll(Collections.nCopies(nemesis.name().equals(DEADLY) ? 0 : weight, nemesis.name()));
+            names.addAll(Collections.nCopies(
+                    nemesis.name().equals(DEADLY) || !fits(nemesis.name()) ? 0 : weight, nemesis.name()));
         }
         names.remove(FaultAim.LEARNER);
         Collections.shuffle(names, random);

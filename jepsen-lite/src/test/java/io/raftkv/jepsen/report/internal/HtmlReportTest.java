@@ -100,7 +100,10 @@ class HtmlReportTest {
 
         Document page = parse(HtmlReport.page(input));
 
-        assertThat(elements(page, "script")).hasSize(1);
+        assertThat(elements(page, "script"))
+                .as("the page's own, and the one that draws the messages")
+                .hasSize(2)
+                .noneMatch(script -> script.getTextContent().contains("alert("));
         assertThat(elements(page, "h1").getFirst().getTextContent())
                 .isEqualTo("</pre><script>alert('\"1\" & 2')</script>␀␛[31m\ufffd");
     }

@@ -78,4 +78,17 @@ class TestGeneratorTest {
                 .allMatch(
                         test -> test.workload().equals("bank") && test.nemesis().equals("kill+pause"));
     }
+
+    @Test
+    void numberOfServersThatTheUserHasChosenIsKept() {
+        for (int servers : List.of(1, 2, 5)) {
+            var draw = new TestGenerator(null, null, servers);
+
+            assertThat(LongStream.range(0, 200).mapToObj(draw::test)).allSatisfy(test -> {
+                assertThat(test.nodes()).isEqualTo(servers);
+                assertThat(draw.workloads()).contains(test.workload());
+                assertThat(draw.kinds()).containsAll(Nemeses.names(test.nemesis()));
+            });
+        }
+    }
 }

@@ -1,8 +1,12 @@
 package io.raftkv.raft.scenario;
 
+import io.raftkv.raft.core.Message;
 import io.raftkv.raft.node.StepObserver;
+import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.Packet;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /** What an {@link Audience} observes. Times are in nanoseconds since the scenario began. */
 public sealed interface Event {
@@ -27,6 +31,17 @@ public sealed interface Event {
     /** A message is lost; {@code why} is the reason in a few words. */
     record Lost(long time, Packet packet, String why) implements Event {}
 
+    /** From now on, these links and no others are cut in both directions. Each is named once. */
+    record Partitioned(List<Link> links) implements Event {
+        static Partitioned of(Collection<Long> servers, BiPredicate<Long, Long> isCut) {
+            return new Partitioned(servers.stream()
+                    .flatMap(from -> servers.stream()
+                            .filter(to -> from < to && isCut.test(from, to) && isCut.test(to, from))
+                            .map(to -> new Link(from, to)))
+                    .toList());
+        }
+    }
+
     /** Something else happened on a server or to its client, in words. */
     record Noted(long time, long server, String text) implements Event {}
 
@@ -49,6 +64,9 @@ public sealed interface Event {
 
     /** The script has checked a claim, and it is true. */
     record Confirmed(String claim) implements Event {}
+
+    /** Follows {@link Shown} for each message that has not arrived. {@code number} counts those of its link, from 1. */
+    record OnItsWay(Message message, int number) implements Event {}
 
     /** The state of all running servers, ascending by id. */
     record Shown(long time, List<View> views) implements Event {}

@@ -9,6 +9,7 @@ import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.sim.internal.Partitions;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,7 @@ public final class Network {
     private final ScriptedSimulation simulation;
     private final SimulatedNetwork network;
     private final Set<Long> servers = new TreeSet<>();
+    private final Set<Link> cut = new HashSet<>();
 
     Network(ScriptedSimulation simulation) {
         this.simulation = simulation;
@@ -35,19 +37,27 @@ public final class Network {
 
     /** Loses everything that {@code from} sends to {@code to} from now on, including messages already on their way. */
     public void cut(long from, long to) {
-        network.cut(List.of(new Link(from, to)));
+        cut(List.of(new Link(from, to)));
     }
 
     /** Cuts all links between this group and the other servers, in both directions. */
     public void isolate(Long... group) {
         Collection<Long> inside = List.of(group);
         var outside = servers.stream().filter(id -> !inside.contains(id)).toList();
-        network.cut(Partitions.groups(List.of(inside, outside)));
+        cut(Partitions.groups(List.of(inside, outside)));
+    }
+
+    private void cut(Collection<Link> links) {
+        network.cut(links);
+        cut.addAll(links);
+        simulation.tell(Event.Partitioned.of(servers, (from, to) -> cut.contains(new Link(from, to))));
     }
 
     /** Restores all links. */
     public void heal() {
         network.heal();
+        cut.clear();
+        simulation.tell(new Event.Partitioned(List.of()));
     }
 
     /** Holds all messages from {@code from} to {@code to} from now on, until the script delivers them. */

@@ -71,6 +71,10 @@ public final class Stage {
         return other;
     }
 
+    Audience audience() {
+        return audience;
+    }
+
     // The servers.
 
     /** Creates servers S1 to S{@code size} as one cluster. They are not running yet. */

@@ -53,6 +53,18 @@ public final class Page {
         return Explorer.shorten(size, elections, actions);
     }
 
+    /** The run as a script: see {@link Explorer#script}. */
+    @JSExport
+    public static String script(int size, String actions) {
+        return Explorer.script(size, elections, actions);
+    }
+
+    /** The run of a script: see {@link Explorer#play}. */
+    @JSExport
+    public static String play(String text) {
+        return Explorer.play(text);
+    }
+
     /** All rules: see {@link Explorer#rules}. */
     @JSExport
     public static String rules() {

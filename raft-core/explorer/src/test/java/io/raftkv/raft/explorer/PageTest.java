@@ -490,8 +490,10 @@ class PageTest {
     @Test
     void fileThatCannotBeOpenedGetsOneLine() throws IOException {
         drop("notes.txt", "'Dear diary'");
+        assertThat(browser.text("#unreadable p")).startsWith("notes.txt:1: 'Dear diary' is not a move");
+        drop("list.json", "'[1]'");
         assertThat(browser.text("#unreadable p"))
-                .isEqualTo("notes.txt:1: expected one JSON object on this line, but found Dear diary");
+                .isEqualTo("list.json:1: expected one JSON object on this line, but found [1]");
         drop("new.json", "'{\"recording\":2}'");
         assertThat(browser.text("#unreadable p"))
                 .isEqualTo(

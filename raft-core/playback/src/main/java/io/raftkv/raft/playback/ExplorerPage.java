@@ -50,6 +50,8 @@ public final class ExplorerPage {
             "scenes",
             "story",
             "lesson",
+            "diagram",
+            "run-diagram",
             "timeline",
             "entry-life",
             "live-recording",
@@ -108,7 +110,7 @@ public final class ExplorerPage {
     /** The same with other words before the link. */
     public static String offer(String recording, String invitation) {
         try {
-            Path page = Files.writeString(Files.createTempFile("raft-failure-", ".html"), of(recording));
+            Path page = Files.writeString(Files.createTempFile("raft-run-", ".html"), of(recording));
             return invitation + ": " + page.toUri();
         } catch (IOException e) {
             return "cannot write the page of this run to " + e.getMessage()
@@ -186,7 +188,7 @@ public final class ExplorerPage {
             }
         }
         Map<String, String> parts = Map.of(
-                "style.css", resource("style.css") + resource("live.css"),
+                "style.css", resource("style.css") + resource("diagram.css") + resource("live.css"),
                 "core.js", core,
                 "code", json(withNode(code)),
                 "mistakes", json(bugs),

@@ -80,6 +80,14 @@ function isPressing() {
     return document.querySelector(":is(button, summary, td.entry):active") !== null;
 }
 
+/** Puts a pop-up at a point of its parent, or as near to it as the window allows. */
+function placeInWindow(popUp, left, top) {
+    const parent = popUp.parentElement.getBoundingClientRect();
+    const {clientWidth, clientHeight} = document.documentElement;
+    popUp.style.left = `${Math.max(4, Math.min(parent.left + left, clientWidth - popUp.offsetWidth - 4))}px`;
+    popUp.style.top = `${Math.max(4, Math.min(parent.top + top, clientHeight - popUp.offsetHeight - 4))}px`;
+}
+
 /** A name for a button that shows only a sign. */
 function named(name) {
     return {title: name, "aria-label": name};

@@ -1,7 +1,11 @@
 /** Recordings that are part of this page, and those that the reader opens. They are read here and sent nowhere. */
 class RecordingFiles {
-    /** {@code embedded} has the compressed texts by their names; {@code onRead} gets each recording of the reader. */
-    constructor(embedded, {button, dialog, onRead}) {
+    /**
+     * {@code embedded} has the compressed texts by their names. {@code onRead} gets each recording of the reader. {@code onScript} gets
+     * the text of each script, and returns what is wrong with it; null if this page has no core to play one.
+     */
+    constructor(embedded, {button, dialog, onRead, onScript}) {
+        this.onScript = onScript;
         this.embedded = embedded;
         this.dialog = dialog;
         this.onRead = onRead;
@@ -30,13 +34,30 @@ class RecordingFiles {
     /** Opens files of the reader, or says in one line why that is impossible. */
     async open(files) {
         try {
-            this.onRead(Recording.read(await Promise.all(files.map(RecordingFiles.textOf))));
+            const texts = await Promise.all(files.map(RecordingFiles.textOf));
+            if (texts.length === 1 && this.onScript && RecordingFiles.isScript(texts[0].text)) {
+                this.playScript(texts[0]);
+            } else {
+                this.onRead(Recording.read(texts));
+            }
         } catch (problem) {
             const text = problem instanceof UnreadableRecording
                 ? problem.message
                 : `${files.map(file => file.name).join(", ")} cannot be played: ${problem.message}`;
             this.dialog.querySelector("p").textContent = text;
             this.dialog.showModal();
+        }
+    }
+
+    /** A recording begins with JSON, and a script with a comment or a word. */
+    static isScript(text) {
+        return /^\s*[#a-z]/i.test(text);
+    }
+
+    playScript({name, text}) {
+        const wrong = text.length > 1 << 20 ? " a script can have at most 1 MiB" : this.onScript(text);
+        if (wrong) {
+            throw new UnreadableRecording(`${name}:${wrong}`);
         }
     }
 

@@ -75,6 +75,7 @@ class Lesson {
         this.root.classList.toggle("story", this.isInStory);
         if (this.isInStory) {
             fill(this.root, heading, this.scene(), this.chosen.isRecorded && this.question(),
+                !this.chosen.isRecorded && this.isDone && this.play.isAtEnd && !isEmbedded && el("p", {}, el("b", {}, "Done. "), insight),
                 this.play.isAtEnd && !isEmbedded && (next
                     ? el("p", {class: "buttons"}, button("next-lesson", `Next: ${next.title}`, () => this.open(next.id)))
                     : this.farewell()));
@@ -122,7 +123,9 @@ class Lesson {
                     ? el("button", {type: "button", "data-key": "show", onclick: () => this.open(this.chosen.id)}, "From the beginning")
                     : el("button", {type: "button", "data-key": "show", class: "primary", onclick: () => this.playScene()},
                         number === 0 ? "Play the first scene ▶" : "Next scene ▶"),
-                el("span", {class: "quiet"}, `${number} of ${story.scenes.length}`)),
+                !this.chosen.isRecorded && this.isDone && play.isAtEnd
+                    ? el("b", {class: "reached"}, "Goal reached")
+                    : el("span", {class: "quiet"}, `${number} of ${story.scenes.length}`)),
             el("div", {class: "captions"}, texts.map((text, i) =>
                 el("p", {class: i !== number ? "caption other" : isOver ? "caption" : "caption quiet"}, text))),
         ];

@@ -28,6 +28,8 @@ class Logs {
         const occurs = ([, sign]) => servers.some(server => server.log.some(entry => entry.sign === sign));
         const rare = [["", MEMBER_SIGN, "a member publishes its name and URLs"], ["", UNKNOWN_SIGN, "written earlier"]];
         const legend = isFlat ? LEGEND.slice(0, 2) : [...LEGEND, ...rare.filter(occurs)];
+        const lists = servers.flatMap(server => server.log.flatMap(entry => entry.members ? membersSign(entry.members) : []));
+        this.spellsMembers = !live && serverNames.size === 0 && new Set(lists).size > 1;
         const isInUse = ([, sign], i) => i < 2 || !isEmbedded
             || (sign !== "a" && servers.some(server => server.log.some(entry => entrySign(entry) === sign)));
         fill(this.root,
@@ -40,6 +42,7 @@ class Logs {
                     el("tbody", {}, servers.map(server => this.row(server, first, last, view))))),
             el("p", {class: "legend"},
                 legend.filter(isInUse).map(([kind, sign, text]) => el("span", {class: sign === "a" ? null : "about-signs"}, el("span", {class: `entry term-1 ${kind}`}, sign), ` ${text}`)),
+                this.spellsMembers && el("span", {}, "⚙123(4): S4 has no vote; ⚙123+124: joint"),
                 el("span", {class: "about-terms"}, "colour and small number: term")),
             view.clients && !live && el("ul", {class: "requests", "aria-label": "Clients"}, view.clients.map(text => el("li", {}, text))));
         const scroll = this.root.querySelector(".scroll");
@@ -70,7 +73,7 @@ class Logs {
                 class: `entry ${termClass(entry.term)}${committed ? " committed" : ""}${entry.forced ? "" : " unforced"}`,
                 title: `${entry.index}, term ${entry.term}: ${text}${committed ? ", committed" : ""}${entry.forced ? "" : ", not durable"}`,
             },
-            el("span", {"aria-hidden": "true"}, entrySign(entry), el("sub", {}, String(entry.term))),
+            el("span", {"aria-hidden": "true"}, entrySign(entry), this.spellsMembers && entry.members && membersSign(entry.members), el("sub", {}, String(entry.term))),
             unseen(`${text}, term ${entry.term}${committed ? ", committed" : ""}${entry.forced ? "" : ", not durable"}`)));
         }
         const empty = last - Math.max(first - 1, server.snapshot + server.log.length);
@@ -78,7 +81,7 @@ class Logs {
             cells.push(el("td"));
         }
         return el("tr", {data: {role: shownRole(server)}},
-            el("th", {scope: "row"}, `${nameOf(server.id)} `, el("small", {}, view.isRecorded ? stateText(server) : server.running ? ROLES[server.role] : "down")),
+            el("th", {scope: "row"}, `${nameOf(server.id)} `, el("small", {}, stateText(server))),
             cells,
             el("td", {class: "state"}, server.running ? server.state?.slice(-8).join(" ") || "nothing" : ""));
     }

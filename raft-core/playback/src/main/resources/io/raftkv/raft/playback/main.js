@@ -57,7 +57,7 @@ if (isEmbedded) {
     new ResizeObserver(() => parent.postMessage({lessonHeight: document.body.offsetHeight + 1}, "*")).observe(document.body);
 }
 
-const play = new Play(showAll, () => lesson.look());
+const play = new Play(showAll, () => lesson.look(), keepInHistory);
 const player = new Player(play);
 const mistakes = new Mistakes(json("mistakes"));
 const network = new Network(byId("network"), play);
@@ -65,15 +65,23 @@ const logs = new Logs(byId("logs"));
 const why = new Why(
     byId("why"), play, {...JSON.parse(raftCores[""].rules()), ...STAGES}, new Source(json("code")), mistakes, openLesson);
 const lesson = new Lesson(byId("task"), play, player, mistakes, openLesson, announce);
-const timeline = new Timeline(byId("timeline"), play, player);
+const runDiagram = new RunDiagram(byId("diagram"), play, player);
+const timeline = new Timeline(byId("timeline"), play, player, runDiagram);
+const hasCore = "begin" in raftCores[""];
 const recordings = new RecordingFiles(json("recordings"), {
     button: byId("open"),
     dialog: byId("unreadable"),
     onRead: recording => {
-        player.stop();
-        why.isWelcoming = false;
-        lesson.begin(null);
+        leaveLesson();
         play.playBack(recording);
+    },
+    onScript: !hasCore ? null : text => {
+        const {run, wrong} = Play.ofScript(text);
+        if (run) {
+            leaveLesson();
+            open(run, run.actions.length);
+        }
+        return wrong;
     },
 });
 const stillness = matchMedia("(prefers-reduced-motion: reduce)");
@@ -91,6 +99,21 @@ function writeAddress() {
         return;
     }
     history.replaceState(null, "", `#${play.text}${lesson.chosen ? `&${lesson.chosen.id}` : ""}`);
+}
+
+/** Before another run replaces one that the reader has played: lets the browser's Back return to it. */
+function keepInHistory() {
+    if (!play.recording && play.actions?.length > 0 && !why.isWelcoming && !isEmbedded) {
+        writeAddress();
+        history.pushState(null, "", location.href);
+    }
+}
+
+function leaveLesson() {
+    player.stop();
+    keepInHistory();
+    why.isWelcoming = false;
+    lesson.begin(null);
 }
 
 /** Has a screen reader say a text. */
@@ -147,8 +170,9 @@ function showAll(from, isPassage = false) {
     clearTimeout(addressTimer);
     addressTimer = setTimeout(writeAddress, 200);
     byId("lesson").value = lesson.chosen?.id ?? "";
-    byId("size").value = play.size;
+    byId("size").value = play.recording ? "" : play.size;
     byId("mistake").value = play.mistake;
+    byId("save-script").disabled = play.recording !== null || play.actions.length === 0;
     byId("beginning").hidden = (play.at > 0 && !why.isWelcoming) || lesson.chosen !== null || play.recording !== null;
     if (!player.isPlaying) {
         announce(news(from, isPassage));
@@ -170,7 +194,9 @@ async function openAddress() {
         return;
     }
     why.isWelcoming = false;
-    const [run, lessonId] = location.hash.slice(1).split("&");
+    clearTimeout(addressTimer);
+    // A link in a text often takes the sign after it along.
+    const [run, lessonId] = location.hash.slice(1).replace(/(%[0-9A-F]{2}|[^\w])+$/i, "").split("&");
     if (!hasCore) {
         play.playBack(await recordingOfPage(), run.includes("@") ? Play.parse(run).at : undefined);
         return;
@@ -182,7 +208,7 @@ async function openAddress() {
         return;
     }
     const link = Play.parse(run || lesson.chosen?.start || "3p");
-    const size = /^[3-7]p?$/.test(link.size) ? link.size : "3p";
+    const size = /^[1-7]p?$/.test(link.size) ? link.size : "3p";
     open({...link, size, mistake: link.mistake ?? ""}, link.at);
     if (!run && !lesson.chosen && !stillness.matches) {
         introduce();
@@ -216,6 +242,7 @@ function open(run, at) {
 }
 
 async function openLesson(id) {
+    keepInHistory();
     lesson.begin(id);
     if (lesson.chosen?.isRecorded) {
         player.stop();
@@ -235,7 +262,7 @@ function theoryLink(text) {
     return pageLink(text, ["lessons.html", "../../../../jepsen-lite/target/lessons.html"], byId("no-theory"));
 }
 
-const hasCore = "begin" in raftCores[""];
+byId("timeline").querySelector("[data-key=diagram]").hidden = live !== null;
 document.body.classList.toggle("player", !hasCore || live !== null);
 if (live) {
     byId("motto").textContent = why.source.whose.startsWith("your") ? `Real servers, live, with ${why.source.whose}.` : "Real servers, live.";
@@ -260,15 +287,23 @@ byId("size").append(...[["As in the paper", "p"], ["With pre-vote", ""]].map(([l
 byId("mistake").append(
     el("option", {value: ""}, "all rules kept"),
     ...mistakes.list.map(({id, title}) => el("option", {value: id}, `Break: ${sentence(title)}`)));
-const restart = () => lesson.chosen ? openLesson(lesson.chosen.id) : open({size: byId("size").value, mistake: byId("mistake").value, actions: []}, 0);
+function beginAnew() {
+    keepInHistory();
+    open({size: byId("size").value || play.size, mistake: byId("mistake").value, actions: []}, 0);
+}
+
 byId("size").addEventListener("change", () => {
-    lesson.begin(null);
-    restart();
+    const run = {size: byId("size").value, mistake: byId("mistake").value, actions: []};
+    leaveLesson();
+    open(run, 0);
 });
-byId("mistake").addEventListener("change", () => open({
-    size: byId("size").value, mistake: byId("mistake").value, actions: [],
-}, 0));
-byId("restart").addEventListener("click", restart);
+byId("mistake").addEventListener("change", beginAnew);
+byId("restart").addEventListener("click", () => lesson.chosen ? openLesson(lesson.chosen.id) : beginAnew());
+byId("save-script").addEventListener("click", () => {
+    const address = URL.createObjectURL(new Blob([play.script], {type: "text/plain"}));
+    el("a", {href: address, download: "run.txt"}).click();
+    URL.revokeObjectURL(address);
+});
 byId("beginning").addEventListener("click", () => byId("why").scrollIntoView());
 byId("theory").append("Lessons about distributed data, with replication lag, clocks and transactions: ",
     theoryLink("Distributed data, step by step"), ".");
@@ -283,7 +318,15 @@ byId("theme").addEventListener("click", () => {
 addEventListener("hashchange", openAddress);
 
 addEventListener("keydown", event => {
-    const isTyping = event.target.matches?.("select, input:not([type=range])");
+    // On a closed list, the browser would choose another item at once, and so begin another run.
+    const isOnList = event.target.matches?.(".setup select") && /^(Arrow.*|Page.*|Home|End|\S)$/.test(event.key);
+    if (isOnList && !event.ctrlKey && !event.metaKey && !event.altKey) {
+        event.preventDefault();
+        if (/Up|Down/.test(event.key)) {
+            event.target.showPicker?.();
+        }
+    }
+    const isTyping = !isOnList && event.target.matches?.("select, input:not([type=range])");
     if (event.ctrlKey || event.metaKey || event.altKey || isTyping || document.querySelector("dialog[open]") || !play.views) {
         return;
     }
@@ -296,6 +339,7 @@ addEventListener("keydown", event => {
         " ": onButton ? null : () => live ? live.toggle() : player.toggle(),
         Escape: live && (() => live.resume()),
         a: () => play.deliverAll(),
+        d: () => isEmbedded || live || runDiagram.open(),
         m: () => network.messages.focus(),
         "?": () => byId("manual").showModal(),
     };

@@ -62,9 +62,8 @@ class ServerMenu {
         this.root.hidden = false;
         const place = this.ring.centreOf(id);
         const left = place.x > this.ring.width / 2 ? place.x - this.root.offsetWidth + this.ring.cardWidth / 2 : place.x - this.ring.cardWidth / 2;
-        this.root.style.left = `${Math.max(4, Math.min(left, this.ring.width - this.root.offsetWidth - 4))}px`;
-        this.root.style.top = `${Math.max(4, Math.min(place.y + this.ring.cardHeight / 2 + 4, this.ring.height - this.root.offsetHeight))}px`;
-        this.root.querySelector("button").focus();
+        placeInWindow(this.root, left, place.y + this.ring.cardHeight / 2 + 4);
+        this.root.querySelector("button").focus({preventScroll: true});
         this.root.onkeydown = event => this.move(event, id);
     }
 

@@ -1,5 +1,9 @@
 /** The messages on their way, and a note that tells what is in one of them. */
 class Messages {
+    /** For a crowded picture: more distances from a curve, in half widths and heights of a label, the nearest first. */
+    static FURTHER = Array.from({length: 121}, (_, i) => [i % 11 - 5, Math.floor(i / 11) - 5])
+        .sort((a, b) => Math.hypot(...a) - Math.hypot(...b));
+
     constructor(root, ring, play) {
         this.root = root;
         this.ring = ring;
@@ -40,10 +44,11 @@ class Messages {
             const to = this.ring.centreOf(b);
             return `<path class="cut" d="M${from.x},${from.y} L${to.x},${to.y}"/>`;
         });
-        const shown = new Set(view.messages.map(message => message.number));
+        // In another run, the same number can belong to another message.
+        const shown = new Map(view.messages.map(message => [message.number, JSON.stringify(message)]));
         const hadFocus = [...this.tokens.values()].includes(document.activeElement);
         for (const [number, token] of this.tokens) {
-            if (!shown.has(number)) {
+            if (shown.get(number) !== token.content) {
                 token.remove();
                 this.tokens.delete(number);
             }
@@ -51,7 +56,7 @@ class Messages {
         const isNew = new Set();
         for (const message of view.messages) {
             if (!this.tokens.has(message.number)) {
-                const token = this.newToken(message);
+                const token = Object.assign(this.newToken(message), {content: shown.get(message.number)});
                 this.tokens.set(message.number, token);
                 this.root.append(token);
                 isNew.add(message.number);
@@ -90,7 +95,7 @@ class Messages {
             * Math.max(0, (height + other.height) / 2 - Math.abs(place.y - other.y)), 0);
         let best = null;
         let least = Infinity;
-        for (const [right, down] of [[0, 0], [0, 1], [0, -1], [1, 0], [-1, 0], [0, 2], [0, -2]]) {
+        for (const [right, down] of [[0, 0], [0, 1], [0, -1], [1, 0], [-1, 0], [0, 2], [0, -2], ...Messages.FURTHER]) {
             for (let t = 0.05; t < 1 && least > 0; t += 0.06) {
                 const {x, y} = curve.at(curve.begin + (curve.end - curve.begin) * t);
                 const place = {x: x + right * width / 2, y: y + down * height};
@@ -177,11 +182,8 @@ class Messages {
                 el("button", {type: "button", tabindex: "-1", onclick: act("c")}, "Copy arrives")));
         this.letter.hidden = false;
         const above = token.offsetTop > this.ring.height / 2;
-        const left = token.offsetLeft - this.letter.offsetWidth / 2;
-        this.letter.style.left = `${Math.max(4, Math.min(left, this.ring.width - this.letter.offsetWidth - 4))}px`;
-        this.letter.style.top = above
-            ? `${token.offsetTop - this.letter.offsetHeight - 16}px`
-            : `${token.offsetTop + 16}px`;
+        placeInWindow(this.letter, token.offsetLeft - this.letter.offsetWidth / 2,
+            above ? token.offsetTop - this.letter.offsetHeight - 16 : token.offsetTop + 16);
     }
 
     closeLetterSoon() {

@@ -9,10 +9,10 @@ function shownRole(server) {
     return conditionOf(server)?.toUpperCase() ?? (server.running ? server.role : "DOWN");
 }
 
-/** What a recorded server is, in a word or two. */
+/** What a server is, in a word or two. */
 function stateText(server) {
     const role = server.isLearner ? "learner" : server.isMember || server.role === "LEADER" ? ROLES[server.role] : "no member";
-    return conditionOf(server) ?? (!server.isObserved ? "not recorded" : server.running ? role : "down");
+    return conditionOf(server) ?? (server.isObserved === false ? "not recorded" : server.running ? role : "down");
 }
 
 /** The servers, with the messages on their way between them. */
@@ -97,7 +97,7 @@ class Network {
         const seconds = `${Math.max(0, server.timer / 1000).toFixed(1)} s`;
         const timerFor = server.role === "LEADER" ? "next heartbeat" : "election timeout";
         fill(card,
-            el("h2", {}, name, el("small", {}, server.isMember ? ROLES[server.role] : "no member")),
+            el("h2", {}, name, el("small", {}, stateText(server))),
             el("p", {class: "facts"},
                 el("span", {class: `chip ${termClass(server.term)}`}, `term ${server.term}`),
                 " ",
@@ -158,8 +158,8 @@ class Network {
                 .map(sent => sent.from));
             return el("p", {class: "facts coming"}, `+ ${coming.size} on the way`);
         }
-        // The core sends further entries before it has a reply. The paper's nextIndex moves only with the reply.
-        const asInPaper = peer => peer.state === "REPLICATE" && this.play.size.endsWith("p") ? {...peer, nextIndex: peer.matchIndex + 1} : peer;
+        // The core sends further entries, or a snapshot, before it has a reply. The paper's nextIndex moves only with the reply.
+        const asInPaper = peer => peer.state !== "PROBE" && this.play.size.endsWith("p") ? {...peer, nextIndex: peer.matchIndex + 1} : peer;
         const row = name => el("tr", {},
             el("th", {scope: "row"}, name, el("span", {class: server.peers.length > 2 ? "unseen" : null}, "Index")),
             server.peers.map(peer => el("td", {}, String(asInPaper(peer)[`${name}Index`]))));

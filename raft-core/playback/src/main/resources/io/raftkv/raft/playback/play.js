@@ -4,8 +4,12 @@
  * recording has no core, so it can only be played back.
  */
 class Play {
-    /** Each moment that is shown is told to {@code onChange}, and each that is only passed to {@code onPassed}. */
-    constructor(onChange, onPassed) {
+    /**
+     * Each moment that is shown is told to {@code onChange}, and each that is only passed to {@code onPassed}. {@code onLeaving} is
+     * called before another run replaces this one.
+     */
+    constructor(onChange, onPassed, onLeaving) {
+        this.onLeaving = onLeaving;
         this.onChange = onChange;
         this.onPassed = onPassed;
         this.former = null;
@@ -22,7 +26,7 @@ class Play {
         this.told = 0;
         this.at = 0;
         this.former = null;
-        this.parting = null;
+        this.comparison = null;
         for (const action of actions) {
             if (!this.follow(action)) {
                 break;
@@ -38,7 +42,7 @@ class Play {
     /** Shows what servers did. */
     playBack(recording, at = recording.firstWrong) {
         Object.assign(this, {
-            recording, size: "3", mistake: "", core: raftCores[""], former: null, parting: null,
+            recording, size: "3", mistake: "", core: raftCores[""], former: null, comparison: null,
             actions: recording.actions, views: recording.views,
         });
         this.at = Math.max(0, Math.min(at, this.actions.length));
@@ -98,6 +102,7 @@ class Play {
         }
         this.actions = [...this.actions.slice(0, this.at), action];
         this.views = [...this.views.slice(0, this.at + 1), view];
+        this.comparison = null;
         this.at++;
         this.told = this.at;
         return true;
@@ -141,20 +146,49 @@ class Play {
         this.load(this.former, this.former.at);
     }
 
-    /** The same run in a core with another mistake, or with none, as far as it is possible there. */
-    switchTo(mistake) {
-        const {actions, views, at} = this;
-        this.begin(this.size, mistake, actions);
-        const end = this.actions.length;
-        this.parting = end < actions.length ? describe(actions[end], views[end]) : null;
-        this.at = Math.min(at, end);
+    /** The same run in the correct core, as far as it is possible there. Its messages can have other numbers and contents. */
+    correct() {
+        const {actions, views} = this;
+        this.onLeaving();
+        this.begin(this.size);
+        const end = actions.findIndex((action, i) => !this.follow(this.counterpart(action, views[i])));
+        this.comparison = {guarantee: views.at(-1).broken.guarantee, parting: end < 0 ? null : describe(actions[end], views[end])};
         this.onChange(-1);
+    }
+
+    /** The action that does here what {@code action} did in a view of another run; empty if its message was not sent here. */
+    counterpart(action, view) {
+        if (!/^[dlc]/.test(action)) {
+            return action;
+        }
+        const wanted = view.messages.find(({number}) => number === Number(action.slice(1)));
+        const alike = messages => messages.filter(({kind, from, to, yes}) =>
+            kind === wanted.kind && from === wanted.from && to === wanted.to && (yes === undefined) === (wanted.yes === undefined));
+        const same = alike(this.view.messages)[alike(view.messages).indexOf(wanted)];
+        return same ? action[0] + same.number : "";
     }
 
     /** A shorter run that breaks the same guarantee. */
     shorten() {
         const actions = this.core.shorten(parseInt(this.size), this.actions.join(".")).split(".");
-        this.load({size: this.size, mistake: this.mistake, actions}, actions.length);
+        this.onLeaving();
+        this.load({size: this.size, mistake: this.mistake, actions}, actions.length, this.run);
+    }
+
+    /** The run as the text of a script. */
+    get script() {
+        this.restartCore();
+        this.told = 0;
+        const note = this.mistake === "" ? "" : `# Played with the mistake ${this.mistake}. The correct core may do something else.\n`;
+        return note + this.core.script(parseInt(this.size), this.actions.join("."));
+    }
+
+    /** The {@code run} of a script in the correct core, as far as it goes, and what is {@code wrong} with it, beginning with the line. */
+    static ofScript(text) {
+        raftCores[""].begin(3, "WITH_PRE_VOTE", "");
+        Play.userOfCore = null;
+        const {size, hasPreVote, actions, wrong} = JSON.parse(raftCores[""].play(text));
+        return {run: actions && {size: size + (hasPreVote ? "" : "p"), mistake: "", actions}, wrong};
     }
 
     load({size, mistake = this.mistake, actions}, at, former = null) {
@@ -177,7 +211,7 @@ class Play {
         const [run, at] = text.split("@");
         const [start, ...actions] = run.split(".");
         const [size, mistake] = start.split("~");
-        return {size, mistake, actions, at: at === undefined ? actions.length : Number(at)};
+        return {size, mistake, actions, at: /^\d+$/.test(at) ? Number(at) : actions.length};
     }
 }
 

@@ -111,6 +111,7 @@ function recordedEntry({index, term, type, payload, forced}, server) {
         type: ["NO_OP", "CONFIGURATION"].includes(type) ? type : "COMMAND",
         text: type === "CONFIGURATION" ? members ? membersText(members) : "" : shortText(payload, 140),
         ...type === "COMMAND" && {sign: isBytes ? "•" : live ? bothEnds(signOf(payload), 14) : shortText(signOf(payload), 6)},
+        ...type === "CONFIGURATION" && members && {members},
         forced: forced === true,
     };
 }

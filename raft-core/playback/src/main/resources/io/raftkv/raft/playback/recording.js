@@ -152,7 +152,7 @@ class Recording {
         this.lastServer = 0;
         if (this.depth === 0 || more.broken || more.steps?.[0].suspect) {
             this.actions.push(action);
-            this.views.push(this.view({title, ...more}));
+            this.views.push(this.view({title, ...more, isInSummary: this.depth > 0}));
         }
     }
 
@@ -166,7 +166,11 @@ class Recording {
         }
         this.messages = this.messages.filter(message => !message.isFleeting);
         if (line.cuts) {
-            this.cuts = line.cuts.map(link => link.map(name => this.names.numberOf(name))).filter(([from, to]) => from && to);
+            this.cuts = line.cuts.map(link => link.map(name => this.names.numberOf(name) ?? Number(name))).filter(([from, to]) => from && to);
+        }
+        if (line.cuts && line.said === "") {
+            this.showCuts();
+            return;
         }
         if (line.paused !== undefined && this.servers.has(this.names.of(line.server))) {
             const id = this.names.of(line.server);
@@ -200,6 +204,13 @@ class Recording {
         } else if (line.summary === "") {
             this.depth--;
             this.moment("", {said: String(this.summary)});
+        }
+    }
+
+    /** A comment that announces a partition shows it at once. */
+    showCuts() {
+        if (!this.isBeginning && this.depth === 0 && this.views.at(-1).title === "" && this.views.at(-1).said) {
+            this.views.push({...this.views.pop(), cuts: this.cuts});
         }
     }
 
@@ -313,7 +324,7 @@ class Recording {
         log.filter(entry => entry.index <= server.commitIndex).forEach(entry => this.committed.set(entry.index, entry));
         return {
             ...server,
-            state: this.commandsUpTo(server.commitIndex),
+            state: this.commandsUpTo(server.commitIndex, this.isFlat && !live ? server.snapshot : 0),
             log,
             snapshot: log.length > 0 ? log[0].index - 1 : server.snapshot,
             voters: voters.length,
@@ -323,10 +334,10 @@ class Recording {
         };
     }
 
-    /** The last commands that are committed, as far as they can be read. */
-    commandsUpTo(commitIndex) {
-        const last = Array.from({length: 12}, (_, i) => this.committed.get(commitIndex - 11 + i));
-        const commands = last.filter(entry => entry?.type === "COMMAND" && entry.sign && !["•", UNKNOWN_SIGN].includes(entry.sign));
+    /** The last commands that are committed, as far as they can be read. Nothing tells what a server has kept of those up to {@code discarded}. */
+    commandsUpTo(commitIndex, discarded) {
+        const last = Array.from({length: 12}, (_, i) => this.committed.get(commitIndex - 11 + i)).filter(entry => entry?.index > discarded);
+        const commands = last.filter(entry => entry.type === "COMMAND" && entry.sign && !["•", UNKNOWN_SIGN].includes(entry.sign));
         return commands.length > 0 || commitIndex === 0 ? commands.map(entry => entry.sign) : [`up to ${commitIndex}`];
     }
 
@@ -484,11 +495,10 @@ class Recording {
     }
 
     lose(line, at) {
-        const message = recordedMessage(line.lost, this.names);
-        this.take(at);
+        const message = this.take(at) ?? recordedMessage(line.lost, this.names);
         const isAmongClients = this.views.at(-1).steps.filter(step => step.isFromClient).length > 1;
         if (!isRoutine(message) && !isAmongClients) {
-            this.moment(`Lost on the way to ${nameOf(message.to)}, from ${nameOf(message.from)}: ${fullName(message)} (${line.why})`);
+            this.moment(`Lost on the way to ${nameOf(message.to)}, from ${nameOf(message.from)}: ${fullName(message)} (${line.why})`, {lost: message});
         }
     }
 }

@@ -15,7 +15,7 @@ const SCENES = {
         ["The timer of S1", "S1 has waited for a leader, and heard from none. So it becomes a candidate, and asks the other servers for their votes."],
         [leads(1), "S1 has its own vote and the vote of S2. Two of three are a majority, so S1 is the leader. It tells the others with heartbeats."],
         ["c1's write", "The client c1 asks the leader to set x to 1. S1 appends this command to its log, and sends the entry to both followers. The client must wait."],
-        ["S3 receives from S1", "Both followers have copied the entry, and send a confirmation (✓). The entry is still pale: no server knows yet that it is safe."],
+        ["S3 receives from S1", "Both followers have copied the entry, and send a confirmation (✓). The entry is only outlined: no server knows yet that it is safe."],
         [commits(1, 1), "One confirmation is enough, because S1 and S2 are a majority. The entry is committed, and has a solid colour. S1 applies it, and answers “done”."],
         [commits(3, 1), "The next heartbeat tells the followers that the entry is committed. They apply it, too. Now x is 1 on all three servers."],
         ["S1 crashes", "The leader crashes, so its heartbeats stop. For a short time, the cluster cannot answer clients."],
@@ -27,7 +27,7 @@ const SCENES = {
         ["S2 receives from S3", "S2 votes for S1. Then the request of S3 arrives, and S2 votes for S3, too. This is the mistake."],
         [leads(3), "Each candidate counts its own vote and the vote of S2. Each has a majority, so there are two leaders."],
         [commits(1, 1), "S3 is cut off (red lines). The client c1 writes x=1 at S1. S2 confirms the entry, and the client hears “done”."],
-        [commits(3, 1), "Now S1 is cut off instead. The client c2 reads x at the other leader, S3, which has never heard of the write."],
+        [commits(3, 1), "Now S1 is cut off instead. The client c2 reads x at the other leader, S3. S2 takes that entry for the one that it already has, and confirms it. So S3 wrongly commits it."],
         [isBroken, "c1 was told that x is stored, but c2 is told that x does not exist. The two leaders have written two different logs."],
     ],
     "problem-2": [
@@ -82,7 +82,7 @@ const SCENES = {
         [leads(1), "S3 is down for the whole run. S1 is elected in term 1."],
         [commits(1, 4), "Clients write x five times. Four entries are committed so far, and the log keeps growing."],
         [commits(1, 5), "S1 has applied all five entries, and discards them (striped). It does not keep the value of x on its disk. This is the mistake."],
-        [leadsTerm(1, 2), "S1 crashes, starts again with an empty map, and is elected again. It has no entries left from which it could rebuild the map."],
+        [leadsTerm(1, 2), "S1 crashes, starts again, and is elected again. The value of x was only in its memory, and it has no entries left from which it could rebuild it."],
         [isBroken, "A client reads x, and is told that x does not exist. All five writes were committed, but their effect was only in the memory of S1."],
     ],
     "adding-a-server-the-wrong-way": [
@@ -128,7 +128,7 @@ const SCENES = {
     ],
     "what-a-crash-erases": [
         ["S1 crashes", "S1 crashes. Its memory is gone. Its disk still has its term, its vote and its log."],
-        ["S1 starts again", "S1 starts as a follower. Its entries are pale, because it no longer knows that they are committed. It has applied nothing."],
+        ["S1 starts again", "S1 starts as a follower. Its entries are only outlined, because it no longer knows that they are committed. It has applied nothing."],
         [commits(1, 2), "A heartbeat brings leaderCommit 2. S1 applies its log again from the beginning, and has the same state as before the crash."],
     ],
     "stale-read": [
@@ -143,7 +143,7 @@ const SCENES = {
         ["S2 receives from S3", "The reply raises matchIndex of S3 to 3. From entry 4 on, S3 gets ordinary AppendEntries again."],
     ],
     "joint-consensus": [
-        ["is asked to add", "S4 starts with an empty log. Entry 2 adds it as a learner: it gets entries, but has no vote, and counts for no majority."],
+        ["is asked to add", "S4 starts with an empty log. Entry 2 adds it as a learner, which gets entries, but has no vote. S4 will know that when it has this entry."],
         [stores(4, 2, 1), "The old three servers commit entry 2, and S4 catches up with their log."],
         [stores(2, 3, 1), "S2 appends entry 3, the joint configuration, and uses it at once. Each decision now needs two of the old three servers, and three of the new four."],
         [commits(2, 3), "Both majorities have entry 3, so it is committed. Only now does S2 append entry 4, the new configuration."],

@@ -27,7 +27,8 @@ class Story {
     static fromRemarks(views) {
         const scenes = [];
         views.slice(1).forEach((view, i) => {
-            if (view.said || scenes.length === 0) {
+            // A summary comes after the failures that have happened within it.
+            if (((view.said || view.isInSummary) && !views[i].isInSummary) || scenes.length === 0) {
                 scenes.push({text: ""});
             }
             const scene = scenes.at(-1);

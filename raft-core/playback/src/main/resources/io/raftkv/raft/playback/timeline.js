@@ -1,6 +1,6 @@
 /** The run from its beginning to its end: where it stands now, and the buttons that move it. */
 class Timeline {
-    constructor(root, play, player) {
+    constructor(root, play, player, diagram) {
         this.play = play;
         this.player = player;
         this.kinds = new WeakMap();
@@ -25,6 +25,7 @@ class Timeline {
                 this.speed),
             el("div", {class: "track"}, this.marks, this.slider),
             this.count,
+            button("diagram", "The whole run as a diagram of messages (D)", "diagram", () => diagram.open()),
             this.formerButton);
     }
 

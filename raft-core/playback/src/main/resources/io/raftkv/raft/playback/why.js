@@ -57,7 +57,7 @@ class Why {
                 this.play.recording ? this.backToCause() : el("p", {class: "buttons"},
                     el("button", {type: "button", "data-key": "shorten", onclick: () => this.play.shorten()}, "Leave out what does not matter"),
                     this.play.mistake && el("button", {
-                        type: "button", "data-key": "correct", onclick: () => this.play.switchTo(""),
+                        type: "button", "data-key": "correct", onclick: () => this.play.correct(),
                     }, "The same run without the mistake"))),
             !view.broken && this.play.mistake && el("p", {class: "planted"},
                 "A rule is broken here: ", sentence(this.mistakes.find(this.play.mistake).title)),
@@ -65,8 +65,7 @@ class Why {
             view.isRecorded && (view.now > 0 || view.steps[0]?.place) && el("p", {class: "quiet time"},
                 [view.now > 0 && seconds(view), view.steps[0]?.place].filter(part => part).join(" · ")),
             view.said && this.paragraphs(view.said),
-            this.play.isAtEnd && this.play.parting && el("p", {class: "answer"},
-                "From here on, the two cores do different things. In the other one, this came next: ", this.play.parting),
+            this.play.isAtEnd && this.play.comparison && !view.broken && this.comparison(this.play.comparison),
             this.contents(view.steps[0]?.message),
             !view.isNewRun && this.changes(changes(views[at - 1], view)),
             view.steps.filter(step => step.printed?.length > 0).map(step =>
@@ -86,6 +85,12 @@ class Why {
             }, Source.isFile(other.type) ? other.method || other.type : `${other.type}.${other.method}`))),
             method && !isEmbedded && this.code(method));
         this.scrollToMarks();
+    }
+
+    comparison({guarantee, parting}) {
+        return el("p", {class: "answer comparison"},
+            el("b", {}, `Without the mistake, ${guarantee || "every guarantee"} holds in this run.`),
+            parting && ` It ends here, because this step of the other run is now impossible: ${parting}.`);
     }
 
     /** The rule that says most about a step. What a follower does to its log matters more than its commit index. */
@@ -239,7 +244,10 @@ class Why {
             Mistakes.changes(mistake),
             el("p", {}, "Each of these lines is there for a reason. Can you find a run in which a guarantee breaks?"),
             el("p", {class: "buttons"}, el("button", {
-                type: "button", "data-key": "example", onclick: () => this.play.load(Play.parse(mistake.example), 0),
+                type: "button", "data-key": "example", onclick: () => {
+                    this.play.onLeaving();
+                    this.play.load(Play.parse(mistake.example), 0);
+                },
             }, "Show me such a run")),
         ];
     }

@@ -71,6 +71,11 @@ function entrySign(entry) {
     return entry.sign ?? {COMMAND: entry.text, NO_OP: "–", CONFIGURATION: "⚙"}[entry.type];
 }
 
+/** A configuration in a few signs: the old voters if it is joint, the voters, and the others in brackets. */
+function membersSign({voters, oldVoters, others}) {
+    return (oldVoters.length > 0 ? `${oldVoters.join("")}+` : "") + voters.join("") + (others.length > 0 ? `(${others.join("")})` : "");
+}
+
 /** A message in one or two words, for the picture. */
 function shortName(message) {
     const answer = message.yes === undefined ? "" : message.yes ? " ✓" : " ✗";
@@ -131,7 +136,7 @@ function describe(action, view) {
         case "k": return `${server} takes a snapshot and compacts its log`;
         case "a": return `${server} is asked to add ${nameOf(second)}`;
         case "e": return `${server} is asked to remove ${nameOf(second)}`;
-        case "h": return `${server} is asked to hand over to ${nameOf(second)}`;
+        case "h": return `${server} is asked to hand over to ${second === "0" ? "any other server" : nameOf(second)}`;
         default: return action;
     }
 }

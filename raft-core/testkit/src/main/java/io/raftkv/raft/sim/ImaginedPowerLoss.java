@@ -1,12 +1,20 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.sim.internal.Guarantees;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,13 +121,35 @@ final class ImaginedPowerLoss {
         }
     }
 
+    /** A majority is the usual case, and cheap to count. A changed core may need more votes, so it has the last word. */
     private static boolean couldWin(Raft candidate, Map<Long, Raft> restarted) {
         LogPosition last = candidate.log().last();
+        LongPredicate votesForIt = voter -> {
+            Raft server = restarted.get(voter);
+            return server != null && last.isAtLeastAsUpToDateAs(server.log().last());
+        };
         return candidate.configuration().isVoter(candidate.self())
-                && candidate.configuration().isMajority(voter -> {
-                    Raft server = restarted.get(voter);
-                    return server != null
-                            && last.isAtLeastAsUpToDateAs(server.log().last());
-                });
+                && candidate.configuration().isMajority(votesForIt)
+                && wins(candidate, votesForIt);
+    }
+
+    /** Lets a server stand for election, and grants it these votes. Its log changes only if it wins. */
+    private static boolean wins(Raft candidate, LongPredicate votesForIt) {
+        long now = candidate.nextDeadline();
+        var inputs = new ArrayDeque<Input>(List.of(new Input.Tick()));
+        while (!inputs.isEmpty() && !candidate.isLeader()) {
+            var effects = Effects.followed();
+            candidate.handle(now, List.of(inputs.remove()), effects);
+            Stream.concat(effects.messages().stream(), effects.messagesWhenDurable().stream())
+                    .filter(message -> votesForIt.test(message.to()))
+                    .flatMap(message -> Stream.ofNullable(
+                            switch (message) {
+                                case PreVote request -> request.granted();
+                                case RequestVote request -> request.granted();
+                                default -> message.to() == candidate.self() ? message : null;
+                            }))
+                    .forEach(answer -> inputs.add(new Input.MessageReceived(answer)));
+        }
+        return candidate.isLeader();
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -191,16 +192,35 @@ public final class Run {
      * before that. Nothing if no server is running.
      */
     public Optional<Action> next() {
-        Optional<World.Sent> oldest = onTheWay().min(Comparator.comparingLong(World.Sent::number));
-        Optional<ModelServer> first = world.servers().stream()
-                .filter(ModelServer::isRunning)
-                .min(Comparator.comparingLong(server -> server.raft().nextDeadline()));
-        long arrival = oldest.map(sent -> sent.time() + LATENCY.toNanos()).orElse(Long.MAX_VALUE);
-        long deadline = first.map(server -> server.raft().nextDeadline()).orElse(Long.MAX_VALUE);
-        return arrival <= deadline ? oldest.map(this::arrivalOf) : first.map(server -> new Action.Timeout(server.id()));
+        return timeOfArrival() <= timeOfTimer()
+                ? oldest().map(this::arrivalOf)
+                : firstToTimeOut().map(server -> new Action.Timeout(server.id()));
     }
 
-    private Action arrivalOf(World.Sent sent) {
+    /** When {@link #next} happens; {@link Long#MAX_VALUE} for never. */
+    long timeOfNext() {
+        return Math.min(timeOfArrival(), timeOfTimer());
+    }
+
+    private long timeOfArrival() {
+        return oldest().map(sent -> sent.time() + LATENCY.toNanos()).orElse(Long.MAX_VALUE);
+    }
+
+    private long timeOfTimer() {
+        return firstToTimeOut().map(server -> server.raft().nextDeadline()).orElse(Long.MAX_VALUE);
+    }
+
+    private Optional<World.Sent> oldest() {
+        return onTheWay().min(Comparator.comparingLong(World.Sent::number));
+    }
+
+    private Optional<ModelServer> firstToTimeOut() {
+        return world.servers().stream()
+                .filter(ModelServer::isRunning)
+                .min(Comparator.comparingLong(server -> server.raft().nextDeadline()));
+    }
+
+    Action arrivalOf(World.Sent sent) {
         return world.reaches(sent.message().from(), sent.message().to())
                 ? new Action.Deliver(sent.number())
                 : new Action.Lose(sent.number());
@@ -238,7 +258,15 @@ public final class Run {
         return Stream.concat(world.messages().stream(), world.transfers().stream());
     }
 
-    private World.Sent find(long number) {
+    /** These of the messages and snapshots on their way, the oldest first. */
+    public List<World.Sent> messages(Predicate<Message> which) {
+        return onTheWay()
+                .filter(sent -> which.test(sent.message()))
+                .sorted(Comparator.comparingLong(World.Sent::number))
+                .toList();
+    }
+
+    World.Sent find(long number) {
         return message(number)
                 .orElseThrow(() -> new IllegalArgumentException("there is no message " + number + " on its way"));
     }
@@ -311,10 +339,15 @@ public final class Run {
     // Clients.
 
     /** Commands are the letters from a to z, then a1 and so on. */
-    private static String letter(int command) {
+    static String letter(int command) {
         int round = command / 26;
         String letter = String.valueOf((char) ('a' + command % 26));
         return round == 0 ? letter : letter + round;
+    }
+
+    /** The text of the latest command; empty before the first. */
+    String lastCommand() {
+        return proposed == 0 ? "" : commands.apply(proposed - 1);
     }
 
     private ModelServer requireRunning(long server) {

@@ -32,14 +32,16 @@ public final class LessonPage {
             }
         }
         return read("lessons.html")
-                .replace("{{style.css}}", ExplorerPage.resource("style.css") + read("lessons.css"))
+                .replace(
+                        "{{style.css}}",
+                        ExplorerPage.resource("style.css") + ExplorerPage.resource("diagram.css") + read("lessons.css"))
                 .replace("{{lessons}}", embedded(recordings))
                 .replace("{{sources}}", embedded(sources))
                 .replace(
                         "{{scripts}}",
                         ExplorerPage.resource("dom.js")
                                 + ExplorerPage.resource("source.js")
-                                + read("diagram.js")
+                                + ExplorerPage.resource("diagram.js")
                                 + read("lessons.js"));
     }
 

@@ -3,17 +3,26 @@ package io.raftkv.raft.scenario.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkv.common.StandardOutput;
+import io.raftkv.common.UnicodeText;
 import io.raftkv.raft.node.JsonTrace;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.scenario.Audience;
 import io.raftkv.raft.scenario.Event;
+import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Scenario;
+import io.raftkv.raft.scenario.ScriptedScenario;
 import io.raftkv.raft.scenario.Stage;
+import io.raftkv.raft.scenario.command.ScenarioOptions.Output;
 import io.raftkv.raft.scenario.script.Catalogue;
 import io.raftkv.raft.scenario.transcript.Paint;
 import io.raftkv.raft.scenario.transcript.ScenarioRecording;
 import io.raftkv.raft.scenario.transcript.Transcript;
+import io.raftkv.raft.world.Move;
+import io.raftkv.raft.world.Script;
+import java.io.File;
 import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +30,8 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.ParameterException;
 
 /** The command {@code bin/scenario}: plays scenarios and prints their transcripts. */
@@ -29,6 +40,8 @@ public final class ScenarioCommand {
     private static final int WELL = 0;
     private static final int FAILED = 1;
     private static final int NOT_UNDERSTOOD = 2;
+    private static final Set<String> COMMANDS = Set.of("", "list", "all", "check");
+    private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
     private final List<Scenario> scenarios;
     private final PrintStream out;
@@ -76,6 +89,24 @@ public final class ScenarioCommand {
             err.println("scenario: " + ScenarioOptions.reason(e) + "; see scenario --help");
             return NOT_UNDERSTOOD;
         }
+        try {
+            return run(line);
+        } catch (IOException e) {
+            err.println("scenario: " + e.getMessage());
+            return NOT_UNDERSTOOD;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return FAILED;
+        }
+    }
+
+    private int run(ScenarioOptions line) throws IOException, InterruptedException {
+        boolean isScript = !COMMANDS.contains(line.what()) && named(line.what()).isEmpty();
+        if (line.debuggedLine().isPresent() && !isScript) {
+            err.println(
+                    "scenario: --debug needs the file of a script; for a scenario, see raft-core/docs/debugging.md");
+            return NOT_UNDERSTOOD;
+        }
         return switch (line.what()) {
             case "" -> {
                 out.print(ScenarioOptions.usage());
@@ -83,12 +114,13 @@ public final class ScenarioCommand {
             }
             case "list" -> list();
             case "all" -> {
-                if (line.output() != ScenarioOptions.Output.TRANSCRIPT) {
+                if (line.output() != Output.TRANSCRIPT) {
                     err.println("scenario: 'all' prints only the outcomes; name one scenario for other output");
                 }
                 yield playAll(line.seed());
             }
-            default -> playOne(line);
+            case "check" -> new CheckCommand(out, err).run(line.runs()) ? WELL : FAILED;
+            default -> isScript ? playFile(line) : play(named(line.what()).orElseThrow(), line);
         };
     }
 
@@ -143,12 +175,71 @@ public final class ScenarioCommand {
         }
     }
 
-    private int playOne(ScenarioOptions line) {
-        for (Scenario scenario : scenarios) {
-            if (scenario.lesson().name().equals(line.what())) {
-                return play(scenario, line);
-            }
+    private Optional<Scenario> named(String name) {
+        return scenarios.stream()
+                .filter(scenario -> scenario.lesson().name().equals(name))
+                .findFirst();
+    }
+
+    private int playFile(ScenarioOptions line) throws IOException, InterruptedException {
+        var file = new File(line.what());
+        if (!file.exists() && line.what().matches("[\\w-]+")) {
+            return suggestNames(line);
         }
+        try {
+            String text = read(file);
+            var script = Script.parse(text);
+            if (line.debuggedLine().isPresent()) {
+                return debug(text, script, line.debuggedLine().get());
+            }
+            var lesson = new Lesson(line.what(), "A script", "", "", "");
+            if (ScriptDebugger.isAttached()) {
+                return play(new ScriptedScenario(lesson, script, ScriptDebugger::playInLines), line);
+            }
+            var scenario = new ScriptedScenario(lesson, script);
+            int status = play(scenario, line);
+            if (status == WELL && (line.output() == Output.TRANSCRIPT || line.output() == Output.DIAGRAM)) {
+                out.println(pageOf(scenario, line.seed()));
+            }
+            return status;
+        } catch (Script.Invalid wrong) {
+            out.flush();
+            err.println(file + ":" + wrong.line() + ": "
+                    + String.valueOf(wrong.getMessage()).replaceAll("\\p{Cc}", " "));
+            return NOT_UNDERSTOOD;
+        }
+    }
+
+    private static String read(File file) throws IOException {
+        try (var in = new FileInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_SCRIPT_BYTES + 1);
+            if (bytes.length > MAX_SCRIPT_BYTES) {
+                throw new IOException(
+                        file + " is longer than a script may be, which is " + MAX_SCRIPT_BYTES + " bytes");
+            }
+            return UnicodeText.decode(bytes);
+        } catch (UnicodeText.Malformed notText) {
+            throw new IOException(file + ": " + notText.getMessage(), notText);
+        } catch (FileNotFoundException missing) {
+            throw new IOException("cannot read " + missing.getMessage(), missing);
+        }
+    }
+
+    private int debug(String text, Script script, int line) throws IOException, InterruptedException {
+        Optional<Move> first = script.moves().stream()
+                .filter(move -> move.line() >= line && move.verb() != Move.Verb.COMMENT)
+                .findFirst();
+        if (first.isEmpty() || script.moves().size() > ScriptDebugger.MAX_MOVES) {
+            err.println("scenario: --debug needs a script of at most " + ScriptDebugger.MAX_MOVES
+                    + " moves, with one in line " + line + " or after it");
+            return NOT_UNDERSTOOD;
+        }
+        err.println("scenario: in jdb, 'next' plays a line, 'cont' continues, 'help' lists more, and 'exit' ends it");
+        ScriptDebugger.run(text, first.get().line());
+        return WELL;
+    }
+
+    private int suggestNames(ScenarioOptions line) {
         List<String> similar = SimilarNames.to(
                 line.what(), scenarios.stream().map(Scenario::lesson).toList());
         String hint = similar.isEmpty()
@@ -160,14 +251,14 @@ public final class ScenarioCommand {
 
     private int play(Scenario scenario, ScenarioOptions line) {
         try {
-            if (line.output() == ScenarioOptions.Output.JSON) {
+            if (line.output() == Output.JSON) {
                 var trace = new JsonTrace(out);
                 Stage.play(scenario, line.seed(), event -> {
                     if (event instanceof Event.Stepped stepped) {
                         trace.stepped(stepped.step());
                     }
                 });
-            } else if (line.output() == ScenarioOptions.Output.RECORDING) {
+            } else if (line.output() == Output.RECORDING) {
                 out.print(ScenarioRecording.of(scenario, line.seed()));
             } else {
                 Transcript transcript = transcript(line);
@@ -176,18 +267,22 @@ public final class ScenarioCommand {
                 transcript.end(scenario.lesson());
             }
             return WELL;
+        } catch (Script.Invalid wrong) {
+            throw wrong;
         } catch (RuntimeException | Error e) {
             out.flush();
-            err.println("✗ " + scenario.lesson().name() + " with seed " + line.seed() + ": " + e.getMessage());
-            err.println(pageOf(scenario, line.seed()));
+            String seed = scenario instanceof ScriptedScenario ? "" : " with seed " + line.seed();
+            err.println("✗ " + scenario.lesson().name() + seed + ": " + e.getMessage());
+            if (!ScriptDebugger.isAttached()) { // a second run would stop at each breakpoint again
+                err.println(pageOf(scenario, line.seed()));
+            }
             return FAILED;
         }
     }
 
     private Transcript transcript(ScenarioOptions line) {
 
-        var detail =
-                line.output() == ScenarioOptions.Output.DIAGRAM ? Transcript.Detail.DIAGRAM : Transcript.Detail.FULL;
+        var detail = line.output() == Output.DIAGRAM ? Transcript.Detail.DIAGRAM : Transcript.Detail.FULL;
         Runnable pause = () -> {};
         if (line.isStepByStep()) {
             err.println("scenario: press Enter to see the next event");

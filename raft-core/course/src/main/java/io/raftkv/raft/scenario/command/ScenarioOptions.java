@@ -1,8 +1,11 @@
 package io.raftkv.raft.scenario.command;
 
+import io.raftkv.raft.scenario.check.CoreCheck;
 import io.raftkv.raft.scenario.transcript.Paint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -19,11 +22,15 @@ import picocli.CommandLine.UnmatchedArgumentException;
         customSynopsis = {
             "  scenario list      list all scenarios",
             "  scenario NAME      play a scenario and print its transcript",
-            "  scenario all       play all scenarios, and print which ones fail%n"
+            "  scenario FILE      play a script of your own, such as: elect 1; write 1; partition 1; run 3000",
+            "  scenario all       play all scenarios, and print which ones fail",
+            "  scenario check     judge a changed core only by what any correct Raft must do%n"
         },
         usageHelpWidth = 100,
         sortOptions = false)
 final class ScenarioOptions {
+
+    private static final int MAX_RUNS = 10_000_000;
 
     /** What is printed. */
     enum Output {
@@ -45,6 +52,16 @@ final class ScenarioOptions {
 
     @Option(names = "--step", order = 1, arity = "0", description = "wait for Enter after each event")
     private boolean isStepByStep;
+
+    @Option(names = "--debug", order = 1, paramLabel = "LINE", description = "stop in jdb at this line of a script")
+    private @Nullable Integer debuggedLine;
+
+    @Option(
+            names = "--runs",
+            order = 7,
+            paramLabel = "N",
+            description = "the number of random runs of 'check' (default " + CoreCheck.RUNS + ")")
+    private int runs = CoreCheck.RUNS;
 
     @Option(
             names = "--seed",
@@ -106,6 +123,9 @@ final class ScenarioOptions {
         if (options.names.size() > 1 && !options.wantsHelp) {
             throw new ParameterException(parser, "expected one scenario, not " + String.join(" and ", options.names));
         }
+        if (options.runs < 1 || options.runs > MAX_RUNS) {
+            throw new ParameterException(parser, "--runs is " + options.runs + ", but must be from 1 to " + MAX_RUNS);
+        }
         return options;
     }
 
@@ -125,9 +145,17 @@ final class ScenarioOptions {
         return new CommandLine(new ScenarioOptions()).setSeparator(" ").getUsageMessage(CommandLine.Help.Ansi.OFF);
     }
 
-    /** A scenario's name, {@code list} or {@code all}; empty if there is none, or for {@code --help}. */
+    /** A scenario's name, a file or a command; empty if there is none, or for {@code --help}. */
     String what() {
         return wantsHelp || names.isEmpty() ? "" : names.getFirst();
+    }
+
+    Optional<Integer> debuggedLine() {
+        return Optional.ofNullable(debuggedLine);
+    }
+
+    int runs() {
+        return runs;
     }
 
     long seed() {

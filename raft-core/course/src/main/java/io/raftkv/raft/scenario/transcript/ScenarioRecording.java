@@ -9,6 +9,7 @@ import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
 import io.raftkv.raft.scenario.View;
 import io.raftkv.raft.sim.Packet;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Records a scenario for the explorer. */
@@ -62,7 +63,11 @@ public final class ScenarioRecording implements Audience {
             case Event.CurtainRises _ -> recording.summarized("");
             case Event.Said(var text) -> recording.said(text);
             case Event.Confirmed(var claim) -> recording.confirmed(claim);
-            case Event.Shown _ -> {}
+            case Event.Partitioned(var links) ->
+                recording.cut(links.stream()
+                        .map(link -> List.of(link.from(), link.to()))
+                        .toList());
+            case Event.Shown _, Event.OnItsWay _ -> {}
         }
     }
 

@@ -64,7 +64,9 @@ public final class Transcript implements Audience {
     public void begin(Lesson lesson) {
         line(paint.bold(rule("═")));
         line(paint.bold(lesson.title()) + paint.dim("   " + lesson.name()));
-        line(paint.source(lesson.source()));
+        if (!lesson.source().isEmpty()) {
+            line(paint.source(lesson.source()));
+        }
         line(paint.bold(rule("═")));
         paragraphs(lesson.introduction());
     }
@@ -73,6 +75,9 @@ public final class Transcript implements Audience {
     public void end(Lesson lesson) {
         finishRoutine();
         emptyLine();
+        if (lesson.explanation().isEmpty()) {
+            return;
+        }
         line(paint.bold(rule("─")));
         line(paint.bold("What happened, and why"));
         paragraphs(lesson.explanation());
@@ -81,7 +86,7 @@ public final class Transcript implements Audience {
 
     @Override
     public void see(Event event) {
-        if (curtains > 0) {
+        if (curtains > 0 || event instanceof Event.Partitioned) {
             follow(event);
         } else if (!routine.covers(event)) {
             print(event);
@@ -131,7 +136,13 @@ public final class Transcript implements Audience {
             }
             case Event.Said(var text) -> said(text);
             case Event.CurtainFalls(var text) -> said(text);
-            case Event.CurtainRises _ -> {}
+            case Event.CurtainRises _, Event.Partitioned _ -> {}
+            case Event.OnItsWay(var message, int number) ->
+                Wrapped.lines(
+                                "on its way from S" + message.from() + " to S" + message.to() + ", number " + number
+                                        + ": " + Words.of(message),
+                                WIDTH - 2)
+                        .forEach(line -> line(paint.dim("  " + line)));
             case Event.Confirmed(var claim) -> {
                 namesAreDue = true;
                 Wrapped.lines("✓ " + claim, TEXT_WIDTH).forEach(line -> line(paint.good(line)));

@@ -1,7 +1,9 @@
 package io.raftkv.raft.scenario.command;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Scenario;
@@ -13,10 +15,18 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScenarioCommandTest {
 
@@ -33,6 +43,11 @@ class ScenarioCommandTest {
             stage.expect("S1 runs", stage.server(1)::isRunning);
         }
     }
+
+    private static final Path FIGURE_8 = Path.of("../docs/figure-8.txt");
+
+    @TempDir
+    Path directory;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -157,6 +172,99 @@ class ScenarioCommandTest {
     void helpIsPrintedWhenNothingIsAsked() {
         assertThat(run()).isZero();
         assertThat(printed()).contains("scenario list", "--step", "--seed", "--color");
+    }
+
+    @Test
+    void figure8OfTheManualIsShortAndTrue() throws IOException {
+        assertThat(run(FIGURE_8.toString())).isZero();
+
+        assertThat(Files.readAllLines(FIGURE_8)).hasSizeLessThanOrEqualTo(25);
+        assertThat(printed()).contains("▶ line 5: elect 1", "(a) S1 leads term 2.", "[1/t1][2/t3][3/t5]", "file:");
+        assertThat(Path.of("../docs/scripts.md")).content(UTF_8).contains(Files.readString(FIGURE_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void scriptMayHaveAByteOrderMark(String encoding) throws IOException {
+        Path file = Files.writeString(directory.resolve("s.txt"), "\uFEFFelect 2 # für\r\n", Charset.forName(encoding));
+
+        assertThat(run(file.toString(), "--recording")).isZero();
+        assertThat(printed()).contains("für", "LEADER");
+    }
+
+    @Test
+    void wrongLineAndWrongExpectationHaveDifferentExitCodes() throws IOException {
+        Path file = Files.writeString(directory.resolve("s.txt"), "crash 1\nwrite 1");
+        assertThat(run(file.toString())).isEqualTo(2);
+        assertThat(complaint()).startsWith(file + ":2: S1 is down");
+
+        Files.writeString(file, "elect 1\nexpect leader 2");
+        assertThat(run(file.toString())).isEqualTo(1);
+        assertThat(complaint()).contains("line 2: expect leader 2: the expectation is wrong: the leader is S1");
+    }
+
+    @Test
+    void fileThatIsNoScriptGetsOneLine() throws IOException {
+        Path file = Files.write(directory.resolve("s.txt"), new byte[] {'#', (byte) 0xfc, '\n'});
+
+        assertThat(List.of(run(file.toString()), run(directory.toString()), run("missing.txt")))
+                .containsOnly(2);
+        assertThat(complaint().lines()).hasSize(3).first().asString().contains("UTF-8");
+    }
+
+    @Test
+    void partitionIsInTheRecording() throws IOException {
+        run(Files.writeString(directory.resolve("s.txt"), "partition 1").toString(), "--recording");
+
+        assertThat(printed()).contains("\"cuts\":[[\"1\",\"2\"],[\"1\",\"3\"]]");
+    }
+
+    @Test
+    void checkSaysWhichQuorumsTheCoreUses() {
+        assertThat(run("check", "--runs", "100")).isZero();
+        assertThat(printed()).contains("of 5 servers, 3 elect a leader and 3 commit an entry");
+    }
+
+    @Test
+    @Tag("slow")
+    void jdbStopsAtALineOfTheScriptAndAtEachBreakpointOfTheManual() throws Exception {
+        Path output = directory.resolve("output");
+        Process jdb = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ScenarioCommand.class.getName(),
+                        FIGURE_8.toString(),
+                        "--debug=5")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try (var keys = new PrintStream(jdb.getOutputStream(), true, UTF_8)) {
+            awaitIn(output, "elect 1; sync 1 2; drop");
+            keys.println("next");
+            awaitIn(output, "line=6");
+            Matcher breakpoint =
+                    Pattern.compile("`stop in (\\S+)`").matcher(Files.readString(Path.of("../docs/debugging.md")));
+            while (breakpoint.find()) {
+                keys.println("stop in " + breakpoint.group(1));
+                awaitIn(output, "breakpoint " + breakpoint.group(1));
+            }
+            keys.println("cont");
+            awaitIn(output, "Raft.step(), line=");
+            keys.println("list");
+            awaitIn(output, "=>");
+            keys.println("exit");
+            assertThat(jdb.waitFor()).isZero();
+            assertThat(Files.readString(output, ISO_8859_1)).doesNotContain("Unable to set");
+        } finally {
+            jdb.descendants().forEach(ProcessHandle::destroyForcibly);
+            jdb.destroyForcibly();
+        }
+    }
+
+    private static void awaitIn(Path output, String text) {
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(output).content(ISO_8859_1).contains(text));
     }
 
     private int run(String... arguments) {

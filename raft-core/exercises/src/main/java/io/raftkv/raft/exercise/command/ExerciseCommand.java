@@ -55,6 +55,7 @@ public final class ExerciseCommand {
 
     private static final String FAILURE_PAGE = "failure.html";
     private static final String HARM_PAGE = "harm.html";
+    private static final String SCRIPT = "failure.txt";
 
     private static final String CURRENT = "the exercise (default: the one that you are in, or have edited last)";
 
@@ -227,6 +228,7 @@ public final class ExerciseCommand {
         // An open tab must not show the failure of earlier code after a reload.
         folder.removeResult(FAILURE_PAGE);
         folder.removeResult(HARM_PAGE);
+        folder.removeResult(SCRIPT);
         if (verdict instanceof Verdict.Failed failed) {
             explain(failed.analysis(), folder, staysClosed);
         }
@@ -284,6 +286,11 @@ public final class ExerciseCommand {
             if (!staysClosed) {
                 ExplorerPage.open(link);
             }
+        }
+        List<String> script = analysis.script();
+        if (!script.isEmpty()) {
+            Path file = folder.writeResult(SCRIPT, String.join("\n", script) + "\n");
+            out.println("The run as a script, to open on the page of '" + commandLine("play") + "': " + file);
         }
         Optional<FailureAnalysis.Harm> harm = analysis.harm();
         if (harm.isPresent()) {

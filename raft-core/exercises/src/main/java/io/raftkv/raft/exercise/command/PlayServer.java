@@ -15,6 +15,7 @@ import io.raftkv.raft.exercise.judge.Playground;
 import io.raftkv.raft.exercise.judge.Verdict;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -66,13 +67,15 @@ final class PlayServer implements AutoCloseable {
                         return view;
                     },
                     shorten: (sameSize, actions) => ask("shorten", actions),
+                    script: (sameSize, actions) => ask("script", actions),
+                    play: text => ask("play", "", encodeURIComponent(text.toWellFormed())),
                     rules: () => ask("rules", ""),
                 };
             })()};
             """;
 
     private static final Pattern QUESTION = Pattern.compile("([1-9]) (WITH_PRE_VOTE|WITHOUT_PRE_VOTE) (\\S*) (\\S*)");
-    private static final int MAX_QUESTION_BYTES = 1 << 20;
+    private static final int MAX_QUESTION_BYTES = 16 << 20;
 
     private final Folder folder;
     private final LoopbackServer server;
@@ -121,6 +124,8 @@ final class PlayServer implements AutoCloseable {
         return switch (wanted) {
             case "act" -> Answer.text(200, playground.act(run, question.group(4)));
             case "shorten" -> Answer.text(200, playground.shorten(run));
+            case "script" -> Answer.text(200, playground.script(run));
+            case "play" -> Answer.text(200, playground.play(URLDecoder.decode(question.group(4), UTF_8)));
             case "rules" -> Answer.text(200, playground.rules());
             default -> Answer.text(404, "there is no such page");
         };

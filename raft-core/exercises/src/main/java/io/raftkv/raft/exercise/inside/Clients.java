@@ -40,7 +40,6 @@ final class Clients {
     private final Map<Long, List<Applied>> dueToRead = new HashMap<>();
 
     private String staleRead = "";
-    private String lastWrite = "";
 
     /** A run that throws {@link GuaranteeBroken} when these clients notice a bug. Each write has a key of its own. */
     Run runOf(int size, Elections elections) {
@@ -52,21 +51,10 @@ final class Clients {
                 this::note);
     }
 
-    /** The text of the latest write; empty before the first. */
-    String lastWrite() {
-        return lastWrite;
-    }
-
-    /** Whether a server has applied a write. */
-    static boolean has(ModelServer server, String write) {
-        return writesOf(server).contains(write);
-    }
-
     private void note(Step step) {
         for (Input input : step.inputs()) {
             if (input instanceof Input.Proposed(var proposals)) {
-                lastWrite = textOf(proposals.getFirst().payload());
-                waiting.put(lastWrite, step.server());
+                waiting.put(textOf(proposals.getFirst().payload()), step.server());
             } else if (input instanceof Input.ReadRequested(long readId)) {
                 dueToRead.put(readId, List.copyOf(acknowledged));
             }

@@ -10,11 +10,14 @@ import io.raftkv.raft.scenario.Audience;
 import io.raftkv.raft.scenario.Event;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
+import io.raftkv.raft.scenario.check.FaultScripts;
 import io.raftkv.raft.scenario.script.Catalogue;
 import io.raftkv.raft.world.Action;
 import io.raftkv.raft.world.GuaranteeBroken;
 import io.raftkv.raft.world.RandomActions;
 import io.raftkv.raft.world.Run;
+import io.raftkv.raft.world.Script;
+import io.raftkv.raft.world.ScriptedRun;
 import io.raftkv.raft.world.Shortening;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -62,6 +65,25 @@ public final class CoreExaminer implements Examiner {
             take.passed();
         }
         return take;
+    }
+
+    @Override
+    public List<String> script(Trial trial) {
+        return switch (trial) {
+            case Trial.ClientRun(var run) -> script(run);
+            case Trial.Run run -> {
+                TraceRecorder.beginTrial();
+                yield Script.of(run.size(), elections(run.hasPreVote()), actionsOf(run))
+                        .toString()
+                        .lines()
+                        .toList();
+            }
+            case Trial.Test _, Trial.Scenario _ -> List.of();
+        };
+    }
+
+    private static List<Action> actionsOf(Trial.Run trial) {
+        return Stream.of(trial.text().split("\\.")).skip(1).map(Action::parse).toList();
     }
 
     private static Optional<Failure> run(Trial trial, Audience audience) {
@@ -149,9 +171,8 @@ public final class CoreExaminer implements Examiner {
     }
 
     private static void repeat(Trial.Run trial, Run run) {
-        List<String> parts = List.of(trial.text().split("\\."));
-        for (String action : parts.subList(1, parts.size())) {
-            if (!isPossible(Action.parse(action), run)) {
+        for (Action action : actionsOf(trial)) {
+            if (!isPossible(action, run)) {
                 return;
             }
         }
@@ -252,16 +273,17 @@ public final class CoreExaminer implements Examiner {
 
     /** The failure of a script, if it is of the kind that is wanted. */
     private Optional<Failure> play(String script, boolean hasPreVote, Predicate<Throwable> isWanted) {
+        var parsed = Script.parse(script);
+        int size = parsed.size();
         ScriptedRun scripted = null;
         try {
-            scripted = new ScriptedRun(script, elections(hasPreVote));
-            scripted.play();
+            scripted = new ScriptedRun(new Clients().runOf(size, elections(hasPreVote)));
+            parsed.moves().forEach(scripted::playIfPossible);
             return Optional.empty();
         } catch (RuntimeException | Error thrown) {
             if (scripted == null || !isWanted.test(thrown)) {
                 return Optional.empty(); // a server that cannot even start fails every test
             }
-            int size = scripted.size();
             Supplier<Run> newRun = () -> new Clients().runOf(size, elections(hasPreVote));
             var trial = new Trial.ClientRun(trialOf(size, shortened(newRun, scripted.actions(), thrown), hasPreVote));
             return run(trial).or(() -> Optional.of(failure(trial, thrown)));

@@ -41,6 +41,18 @@ public final class CorePlayground implements Playground {
     }
 
     @Override
+    public String script(Run run) {
+        TraceRecorder.beginTrial();
+        return Explorer.script(run.size(), Elections.valueOf(run.elections()), run.actions());
+    }
+
+    @Override
+    public String play(String script) {
+        TraceRecorder.beginTrial();
+        return Explorer.play(script);
+    }
+
+    @Override
     public String rules() {
         return Explorer.rules();
     }

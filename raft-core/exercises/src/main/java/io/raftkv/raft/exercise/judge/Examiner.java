@@ -106,6 +106,9 @@ public interface Examiner {
     /** Runs a trial. */
     Optional<Failure> run(Trial trial);
 
+    /** The lines of a script that repeats a run; none for another trial. */
+    List<String> script(Trial trial);
+
     /** Visits all states within the bounds of a search. */
     Optional<Failure> search(Search search, boolean hasPreVote);
 

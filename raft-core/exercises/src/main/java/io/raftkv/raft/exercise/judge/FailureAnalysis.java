@@ -84,6 +84,11 @@ public final class FailureAnalysis {
         };
     }
 
+    /** The lines of a script that shows the failure; none if a test or a scenario shows it. */
+    public List<String> script() {
+        return failure.trial().map(examiner::script).orElse(List.of());
+    }
+
     /** Repeats the trial, and compares it with a correct core. In a bug hunt, it only repeats it. */
     public Explanation explain() throws IOException {
         if (failure.trial().isEmpty()) {

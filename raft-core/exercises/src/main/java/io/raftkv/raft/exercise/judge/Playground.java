@@ -23,6 +23,12 @@ public interface Playground {
     /** The actions of a short run that breaks the same guarantee. */
     String shorten(Run run);
 
+    /** The run as the text of a script. */
+    String script(Run run);
+
+    /** The run of a script, as JSON. */
+    String play(String script);
+
     /** All rules, as JSON. */
     String rules();
 

@@ -58,20 +58,32 @@ final class GeneratedRuns {
         return List.copyOf(runs);
     }
 
-    /** Groups the messages, so that each group gets one run: by type, or for a delay by {@link Packet#shape}. */
+    /**
+     * Groups the messages, so that each group gets one run: by type, or for a delay by {@link Packet#shape}. The judge cannot know
+     * which point of a student's own exchange matters, so each of those messages gets a run, as far as there is room.
+     */
     private static List<List<Target>> targets(MessageFault.Kind kind, List<Network.Sent> sent, int parts, Stage stage) {
         var counts = new HashMap<String, Integer>();
         var groups = new LinkedHashMap<String, List<Target>>();
+        var own = new ArrayList<List<Target>>();
         for (Network.Sent one : sent) {
             Packet packet = one.packet();
             String type = packet.typeAsWord();
             int number = counts.merge(type, 1, Integer::sum);
             if (one.releases() < parts && (kind != MessageFault.Kind.TWICE || packet.mayRepeatAt(stage))) {
-                groups.computeIfAbsent(kind == MessageFault.Kind.LATE ? packet.shape() : type, key -> new ArrayList<>())
-                        .add(new Target(type, number, one.releases() + 1));
+                var target = new Target(type, number, one.releases() + 1);
+                List<Target> alike = groups.computeIfAbsent(
+                        kind == MessageFault.Kind.LATE ? packet.shape() : type, key -> new ArrayList<>());
+                if (packet.kind() == Packet.Kind.OTHER && kind != MessageFault.Kind.TWICE && !alike.isEmpty()) {
+                    own.add(List.of(target));
+                } else {
+                    alike.add(target);
+                }
             }
         }
-        return groups.values().stream().limit(MAX_RUNS_PER_KIND).toList();
+        return Stream.concat(groups.values().stream(), own.stream())
+                .limit(MAX_RUNS_PER_KIND)
+                .toList();
     }
 
     /** The run of this scenario that has the name, if any. */

@@ -84,6 +84,15 @@ class StageJudgeTest {
         assertPasses(python(solution("no-op optimistic forward read-index pre-vote sticky")), 8);
     }
 
+    @Test
+    void followerThatAsksTheLeaderForEachReadPasses() throws IOException {
+        try (var program = python(solution("follower-read no-op"));
+                var judge = new StageJudge(program)) {
+            assertThat(judge.check(List.of(Stage.STORE), stage -> {}).flatMap(Outcome::violation))
+                    .isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -147,6 +156,8 @@ class StageJudgeTest {
                 "loads a snapshot behind its applied entries",
                 "gives a snapshot the term of its last entry in the log",
                 "shares its sessions with the snapshot",
+                "lets a read join a question that is on its way, follower-read no-op",
+                "numbers its questions anew after a restart, follower-read no-op",
                 "does not answer an old leader",
                 "does not confirm a snapshot twice"
             })

@@ -4,7 +4,10 @@ import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.core.Rule;
 import io.raftkv.raft.world.Action;
 import io.raftkv.raft.world.GuaranteeBroken;
+import io.raftkv.raft.world.Move;
 import io.raftkv.raft.world.Run;
+import io.raftkv.raft.world.Script;
+import io.raftkv.raft.world.ScriptedRun;
 import io.raftkv.raft.world.Shortening;
 import io.raftkv.raft.world.Step;
 import java.util.ArrayList;
@@ -80,6 +83,44 @@ public final class Explorer {
         return Shortening.of(() -> new Run(size, elections, step -> {}), parse(actions)).stream()
                 .map(Action::text)
                 .collect(Collectors.joining("."));
+    }
+
+    /** The text of a {@link Script} that repeats these actions. */
+    public static String script(int size, Elections elections, String actions) {
+        return Script.of(size, elections, actions.isEmpty() ? List.of() : parse(actions))
+                .toString();
+    }
+
+    /**
+     * Plays the text of a {@link Script}, and returns JSON: its {@code size}, whether it {@code hasPreVote}, its {@code actions}, and
+     * what is {@code wrong} with the line at which it has stopped, if any.
+     */
+    public static String play(String text) {
+        var result = new LinkedHashMap<String, Object>();
+        var actions = new ArrayList<String>();
+        int line = 0;
+        try {
+            var script = Script.parse(text);
+            result.put("size", script.size());
+            result.put("hasPreVote", script.elections() == Elections.WITH_PRE_VOTE);
+            result.put("actions", actions);
+            var run = new Run(script.size(), script.elections(), step -> {});
+            var scripted = new ScriptedRun(run, action -> {
+                actions.add(action.text());
+                run.act(action);
+            });
+            for (Move move : script.moves()) {
+                line = move.line();
+                scripted.play(move);
+            }
+        } catch (Script.Invalid wrong) {
+            result.put("wrong", wrong.line() + ": " + wrong.getMessage());
+        } catch (AssertionError wrong) {
+            result.put("wrong", line + ": " + wrong.getMessage());
+        } catch (RuntimeException failure) {
+            // The page shows it when it repeats the last action.
+        }
+        return Json.write(result);
     }
 
     /** Parses actions separated by dots. Avoids {@code String.split}, which would add all of the regular expressions to the page. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.AppendEntriesResponse;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedChange;
 import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.ForwardedRead;
@@ -23,6 +24,8 @@ import io.raftkv.raft.core.TimeoutNow;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A message as the page shows it: its kind, its answer if it is a response, and its fields with the paper's names. */
 final class MessageView {
@@ -112,6 +115,17 @@ final class MessageView {
                     case COMMAND -> text(entry.payload());
                     case CONFIGURATION -> Configuration.decode(entry.payload()).toString();
                 });
+        if (entry.type() == EntryType.CONFIGURATION) {
+            Configuration members = Configuration.decode(entry.payload());
+            view.put(
+                    "members",
+                    new TreeMap<>(Map.of(
+                            "voters", members.voters(),
+                            "oldVoters", members.oldVoters(),
+                            "others",
+                                    Stream.concat(members.learners().stream(), members.joining().stream())
+                                            .toList())));
+        }
         return view;
     }
 

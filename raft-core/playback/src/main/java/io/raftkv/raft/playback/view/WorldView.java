@@ -104,6 +104,10 @@ final class WorldView {
         view.put("voters", raft.configuration().voters().size());
         view.put("isJoint", raft.configuration().isJoint());
         view.put("isMember", raft.configuration().contains(server.id()));
+        view.put(
+                "isLearner",
+                raft.configuration().learners().contains(server.id())
+                        || raft.configuration().joining().contains(server.id()));
         view.put("isVoter", raft.configuration().isVoter(server.id()));
         view.put(
                 "state",

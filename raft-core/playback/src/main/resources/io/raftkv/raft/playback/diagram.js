@@ -1,14 +1,22 @@
 /**
  * Draws a scene as a space-time diagram: a line for each process, and time going down. Each event has a row of its own, so
- * the distance of two rows says nothing about the time between them; the figures on the left do.
+ * the distance of two rows says nothing about the time between them; the figures on the left do. The explorer, the lessons and the
+ * reports of jepsen-lite all draw with it.
+ *
+ * A scene has {@code processes} and {@code steps}. These kinds of steps are drawn:
+ * Message {from, to, text, sent, ended, isLost, isInternal, sentAfter}, where {@code sentAfter} may give the row after which it left;
+ * Happened {process, text, time, isRunning}, where {@code isRunning} is given only if it changes; and Partitioned {side, time}.
  */
 class Diagram {
     static ROW = 30;
     static TOP = 16;
-    static MARGIN = 58;
+    static MARGIN = 66;
 
-    constructor(root) {
+    /** If there is {@code onPick}, it gets the event of a row that is clicked. */
+    constructor(root, onPick = null) {
         this.root = root;
+        this.onPick = onPick;
+        root.classList.add("space-time");
     }
 
     /** Shows the first {@code count} steps of a scene, of which the reader has seen {@code known}. */
@@ -26,16 +34,31 @@ class Diagram {
         const height = now + Diagram.ROW;
         const drawing = svg("svg", {viewBox: `0 0 ${width} ${height}`, height, "aria-hidden": "true"},
             this.partitions(shown, height),
-            [...this.columns.values()].map(x => svg("line", {class: "line-of-life", x1: x, x2: x, y1: 0, y2: height})),
+            scene.processes.map(name => this.lineOfLife(name, shown, height)),
             this.rows.slice(shown).map(row => this.onItsWay(row, now)),
             this.rows.slice(0, shown).map((row, i) => this.event(row, i >= seen)));
         drawing.append(...drawing.querySelectorAll(".label")); // above all lines
+        drawing.append(...this.onPick ? this.rows.slice(0, shown).map(row => this.target(row)) : []);
         fill(this.root,
             el("div", {class: "processes", "aria-hidden": "true"}, [...this.columns].map(([name, x]) =>
                 el("span", {style: {left: `${x}px`}}, name))),
             drawing,
             el("ol", {class: "unseen"}, this.rows.slice(0, shown).map(({event}) => el("li", {}, Diagram.words(event)))));
         this.root.scrollTop = this.root.scrollHeight;
+    }
+
+    /** Dotted while the process does not run. */
+    lineOfLife(name, shown, height) {
+        const x = this.columns.get(name);
+        const changes = this.rows.slice(0, shown).filter(({event}) => event.process === name && event.isRunning !== undefined);
+        return [{y: 0, event: {isRunning: !changes[0]?.event.isRunning}}, ...changes].map(({y, event}, i) =>
+            svg("line", {class: `line-of-life${event.isRunning ? "" : " down"}`, x1: x, x2: x, y1: y, y2: changes[i]?.y ?? height}));
+    }
+
+    target({event, y}) {
+        const area = svg("rect", {class: `target${event.isCurrent ? " current" : ""}`, y: y - Diagram.ROW + 10, width: this.width, height: Diagram.ROW});
+        area.addEventListener("click", () => this.onPick(event));
+        return area;
     }
 
     static isEvent(step) {
@@ -53,11 +76,14 @@ class Diagram {
         } else if (event.kind === "Partitioned") {
             return event.side.length > 0 ? `${event.side.join(" and ")} cut off from the others` : "the partition ends";
         }
-        return `${event.process} ${event.text}`;
+        return `${event.process ?? ""} ${event.text}`.trim();
     }
 
     /** A message leaves right after the last event before it. Messages that leave together begin one below the other. */
     heightOfSending(message) {
+        if (message.sentAfter !== undefined) {
+            return (this.rows[message.sentAfter]?.y ?? 0) + 4;
+        }
         const before = this.rows.findLast(({event}) => Diagram.timeOf(event) <= message.sent && event !== message);
         const together = this.rows.map(({event}) => event)
             .filter(event => event.kind === "Message" && event.from === message.from && event.sent === message.sent);
@@ -65,13 +91,13 @@ class Diagram {
     }
 
     event({event, y}, isLatest) {
-        const time = svg("text", {class: "time", x: Diagram.MARGIN - 10, y: y + 4, "text-anchor": "end"}, Diagram.clock(Diagram.timeOf(event)));
+        const time = svg("text", {class: "time", x: Diagram.MARGIN - 10, y: y + 4, "text-anchor": "end"}, this.clock(Diagram.timeOf(event)));
         if (event.kind === "Message") {
             return [time, this.message(event, y, isLatest)];
         }
         const names = event.kind === "Happened" ? [event.process] : event.side;
         const text = event.kind === "Happened" ? event.text : event.side.length > 0 ? "cut off" : "the partition ends";
-        const places = names.map(name => this.columns.get(name));
+        const places = names.flatMap(name => this.columns.get(name) ?? []);
         const kind = `${isLatest ? "latest" : ""} ${event.kind === "Partitioned" ? "partition" : ""}`;
         return [time, svg("g", {class: "event"},
             places.map(place => svg("circle", {cx: place, cy: y, r: 4})),
@@ -159,9 +185,9 @@ class Diagram {
             svg("rect", {class: "apart", x: x - width / 2, width, y: begin, height: (end ?? height) - begin}));
     }
 
-    static clock(nanos) {
+    clock(nanos) {
         const millis = nanos / 1e6;
-        return millis < 1000 ? `${millis.toFixed(millis < 100 ? 1 : 0)} ms` : `${(millis / 1000).toFixed(2)} s`;
+        return Number.isNaN(millis) ? "" : millis < 1000 ? `${millis.toFixed(millis < 100 ? 1 : 0)} ms` : `${(millis / 1000).toFixed(3)} s`;
     }
 }
 
