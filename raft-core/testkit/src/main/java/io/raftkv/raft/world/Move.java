@@ -51,7 +51,7 @@ public record Move(int line, Verb verb, List<String> arguments) {
         COPY("A B", "A B number N"),
         DROP("", "A B", "A B number N"),
         SHOW(""),
-        EXPECT("leader A", "no leader", "term A N", "commit A N", "log A N…"),
+        EXPECT("leader A", "no leader", "term A N", "commit A N", "log A N…", "voters A N…", "reads N"),
         COMMENT;
 
         @SuppressWarnings("ImmutableEnumChecker") // List.of
@@ -99,8 +99,8 @@ public record Move(int line, Verb verb, List<String> arguments) {
                 .toList();
         throw new Script.Invalid(
                 line,
-                "'" + text.strip() + "' is not a move; a comment begins with #, and a move with one of "
-                        + String.join(", ", known));
+                "'" + text.strip() + "' is not a move; begin it with one of servers, pre-vote, "
+                        + String.join(", ", known) + ", or a comment with #");
     }
 
     private static String helpFor(Verb verb) {
@@ -109,7 +109,8 @@ public record Move(int line, Verb verb, List<String> arguments) {
                 + (forms.contains("B") ? ", where A and B are servers such as 1" : "")
                 + (forms.contains("A") && !forms.contains("B") ? ", where A is a server such as 1" : "")
                 + (forms.contains("MS") ? ", where MS is from 1 to " + MAX_MILLIS + " milliseconds" : "")
-                + (forms.contains("GROUP") ? ", such as 'partition 12 3'" : "");
+                + (forms.contains("GROUP") ? ", such as 'partition 12 3'" : "")
+                + ". A ; comes before another move, and a # before a comment";
     }
 
     /** Splits at white space and commas. Regular expressions would make the explorer's page much larger. */

@@ -2,6 +2,7 @@ package io.raftkv.raft.world;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
@@ -70,6 +71,10 @@ public final class ScriptedRun {
             play(move);
         } catch (Script.Invalid impossible) {
             // Another core, or a shortened script, need not have each leader and each message.
+            if (actions.size() >= MAX_ACTIONS) {
+                throw new AssertionError(
+                        "the servers do not come to rest within " + MAX_ACTIONS + " events", impossible);
+            }
         }
     }
 
@@ -91,7 +96,7 @@ public final class ScriptedRun {
                 long before = log.commitIndex();
                 replicate(running(words.getFirst()), group(words), () -> log.commitIndex() > before);
             }
-            case EXCHANGE -> exchange(words.isEmpty() ? _ -> true : among(servers(words)), () -> false);
+            case EXCHANGE -> exchange(words.isEmpty() ? _ -> true : among(group(words)), () -> false);
             case RUN -> runFor(Move.numberOf(words.getFirst()));
             case RECOVER -> recover(words.isEmpty() ? MILLIS_TO_RECOVER : Move.numberOf(words.getFirst()));
             case WRITE -> act(new Action.Propose(running(words.getFirst())));
@@ -106,8 +111,8 @@ public final class ScriptedRun {
             case SLOW -> act(new Action.SlowDisk(running(words.getFirst())));
             case FSYNC -> act(new Action.Force(running(words.getFirst())));
             case PARTITION, HEAL -> partition(words);
-            case CUT -> act(new Action.Cut(server(words.getFirst()), server(words.getLast())));
-            case CONNECT -> act(new Action.Connect(server(words.getFirst()), server(words.getLast())));
+            case CUT -> act(new Action.Cut(server(words.getFirst()), other(words)));
+            case CONNECT -> act(new Action.Connect(server(words.getFirst()), other(words)));
             case TIMEOUT -> act(new Action.Timeout(running(words.getFirst())));
             case WAIT -> act(new Action.Wait(Move.numberOf(words.getFirst())));
             case DELIVER -> arrive(words, Action.Deliver::new);
@@ -177,7 +182,8 @@ public final class ScriptedRun {
         long end = world.now() + millis * NANOS_PER_MILLI;
         long termOfWrite = 0;
         List<Long> members = List.of();
-        for (int count = 0; count < millis / 300 * square(world.servers().size()) && run.timeOfNext() < end; count++) {
+        int most = eventsToRecover(millis);
+        for (int count = 0; count < most; count++) {
             Optional<Raft> leader = leader().filter(raft -> !raft.isHandingOver());
             if (leader.isPresent() && leader.get().currentTerm() > termOfWrite) {
                 termOfWrite = leader.get().currentTerm();
@@ -185,26 +191,35 @@ public final class ScriptedRun {
                 act(new Action.Propose(leader.get().self()));
             } else if (termOfWrite > 0 && lackingLastWrite(members).isEmpty()) {
                 return;
-            } else {
+            } else if (run.timeOfNext() <= end) {
                 act(run.next().orElseThrow());
+            } else {
+                break;
             }
         }
         List<String> lacking = lackingLastWrite(members);
         if (termOfWrite == 0 || !lacking.isEmpty()) {
             long count = running().count();
-            throw new AssertionError(count + " of " + world.servers().size()
-                    + " servers are running and all their messages arrive, but "
-                    + (termOfWrite == 0
-                            ? "no leader is elected, so no client can write"
-                            : lacking.size() == count
-                                    ? "the client that sent " + run.lastCommand() + " gets no answer"
-                                    : "clients of " + String.join(" and ", lacking) + " never see "
-                                            + run.lastCommand()));
+            throw new AssertionError(
+                    "for " + millis + " ms, " + count + " of " + world.servers().size()
+                            + " servers are running and all their messages arrive, but "
+                            + (termOfWrite == 0
+                                    ? "no leader is elected, so no client can write"
+                                    : lacking.size() == count
+                                            ? "the client that sent " + run.lastCommand() + " gets no answer"
+                                            : "clients of " + String.join(" and ", lacking) + " never see "
+                                                    + run.lastCommand()));
         }
     }
 
-    private static int square(int number) {
-        return number * number;
+    /** Several times what elections, heartbeats and the repair of all logs need. It ends a run whose servers keep answering each other. */
+    private int eventsToRecover(int millis) {
+        int size = world.servers().size();
+        int entries = running()
+                .mapToInt(server -> server.written().log().size())
+                .max()
+                .orElse(0);
+        return (millis / 300 + 4) * size * size + 12 * size * (entries + 1);
     }
 
     private List<String> lackingLastWrite(List<Long> members) {
@@ -278,29 +293,33 @@ public final class ScriptedRun {
                 .map(server -> "S" + server.id())
                 .toList();
         String who = leaders.isEmpty() ? "no server leads" : "the leader is " + String.join(" and ", leaders);
-        if (words.getFirst().equals("no")) {
-            confirm(leaders.isEmpty(), who);
-            return;
-        }
-        long id = server(words.get(1));
-        List<Long> wanted =
+        List<Long> numbers =
                 words.stream().skip(2).map(word -> (long) Move.numberOf(word)).toList();
         switch (words.getFirst()) {
+            case "no" -> confirm(leaders.isEmpty(), who);
+            case "leader" -> confirm(leads(server(words.get(1))), who);
+            case "reads" ->
+                confirm(
+                        world.grantedReads() == Move.numberOf(words.get(1)),
+                        world.grantedReads() + " reads were served");
+            case "voters" -> {
+                Configuration members = raft(server(words.get(1))).configuration();
+                confirm(!members.isJoint() && numbers.equals(members.voters()), "the members are " + members);
+            }
             case "term" -> {
-                long term = world.server(id).written().currentTerm();
-                confirm(wanted.contains(term), "the term of S" + id + " is " + term);
+                long term = world.server(server(words.get(1))).written().currentTerm();
+                confirm(numbers.contains(term), "the term is " + term);
             }
             case "commit" -> {
                 long index = raft(running(words.get(1))).log().commitIndex();
-                confirm(wanted.contains(index), "the commit index of S" + id + " is " + index);
+                confirm(numbers.contains(index), "the commit index is " + index);
             }
-            case "log" -> {
-                List<Long> terms = world.server(id).written().log().stream()
+            default -> {
+                List<Long> terms = world.server(server(words.get(1))).written().log().stream()
                         .map(LogEntry::term)
                         .toList();
-                confirm(wanted.equals(terms), "the entries of S" + id + " have the terms " + terms);
+                confirm(numbers.equals(terms), "the entries have the terms " + terms);
             }
-            default -> confirm(leads(id), who);
         }
     }
 
@@ -341,6 +360,11 @@ public final class ScriptedRun {
                 "there is no S" + id + ", only " + world.servers().size()
                         + " servers; begin the script with 'servers N' to get more");
         return id;
+    }
+
+    private long other(List<String> link) {
+        require(server(link.getFirst()) != server(link.getLast()), "a link joins two servers; name different ones");
+        return server(link.getLast());
     }
 
     private long running(String word) {

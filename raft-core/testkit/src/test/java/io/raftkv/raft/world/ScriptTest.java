@@ -41,7 +41,7 @@ class ScriptTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            elct 1                        | 'elct 1' is not a move; a comment begins with #, and a move with one of elect,
+            elct 1                        | 'elct 1' is not a move; begin it with one of servers, pre-vote, elect,
             elect one                     | write 'elect A B…', where A and B are servers
             wait 99999999999999           | MS is from 1 to 60000
             servers 5                     | must come before the first move
@@ -51,6 +51,7 @@ class ScriptTest {
             deliver 1 2                   | no message is on its way from S1 to S2
             timeout 1; drop 1 2 number 2  | have the numbers 1 to 1
             partition 12 2                | S2 is named twice
+            cut 1 1                       | name different ones
             """)
     void wrongLineIsNamedWithWhatToDo(String line, String help) {
         assertThatExceptionOfType(Script.Invalid.class)
@@ -63,9 +64,11 @@ class ScriptTest {
     @CsvSource(delimiter = '|', textBlock = """
             leader 1    | leader 2   | the leader is S1
             leader 1    | no leader  | the leader is S1
-            term 3 1    | term 3 2   | the term of S3 is 1
-            commit 2 2  | commit 2 1 | the commit index of S2 is 2
-            log 2 1 1   | log 2 1    | the entries of S2 have the terms [1, 1]
+            term 3 1    | term 3 2   | the term is 1
+            commit 2 2  | commit 2 1 | the commit index is 2
+            log 2 1 1   | log 2 1    | the entries have the terms [1, 1]
+            reads 0     | reads 1    | 0 reads were served
+            voters 2 1 2 3 | voters 2 1 2 | the members are {1, 2, 3}
             """)
     void wrongExpectationSaysWhatIsTrue(String right, String wrong, String instead) {
         String begin = "elect 1; write leader; sync 1; expect " + right;
@@ -91,6 +94,17 @@ class ScriptTest {
     }
 
     @Test
+    void oneServerStandsForAllThatItReaches() {
+        play("elect 1; exchange 1; expect commit 1 1");
+    }
+
+    @Test
+    void recoveryEndsWithItsTimeAndNotBefore() {
+        play("elect 1; sync 1; recover 600");
+        play("elect 1; sync 1; " + "write 1; ".repeat(30) + "drop; recover 1500");
+    }
+
+    @Test
     void clusterWithoutAMajorityDoesNotRecover() {
         play("elect 1; partition 1 2; slow 2; crash 3; recover");
 
@@ -105,6 +119,9 @@ class ScriptTest {
             var actions = new ArrayList<Action>();
             while (actions.size() < 150) {
                 Action action = RandomActions.choose(run, 4, random);
+                if (action.text().matches("[uj](\\d)-\\1")) {
+                    continue; // nobody can cut a server off from itself
+                }
                 try {
                     run.act(action);
                     actions.add(action);

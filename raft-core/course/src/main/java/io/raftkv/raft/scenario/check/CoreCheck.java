@@ -37,6 +37,9 @@ public final class CoreCheck {
     /** The number of random runs in a usual check. */
     public static final int RUNS = 20_000;
 
+    /** The most random runs in one check. */
+    public static final int MAX_RUNS = 10_000_000;
+
     private static final int RUNS_PER_BATCH = 100;
 
     /** A batch needs a fraction of a second. */
@@ -50,15 +53,24 @@ public final class CoreCheck {
      */
     public record Failure(Script script, Throwable thrown) {}
 
+    /** A core that never serves a read or changes its members breaks no guarantee. */
+    private static final List<String> DUTIES = List.of(
+            "elect 1; sync 1; read 1; run 5000; expect reads 1",
+            "elect 1; write 1; sync 1; read 2; run 5000; expect reads 1",
+            "elect 1; write 1; sync 1; add 1 4; run 20000; expect voters 1 1 2 3 4",
+            "elect 1; write 1; sync 1; remove 1 3; run 20000; expect voters 1 1 2",
+            "servers 5; elect 1; write 1; sync 1; read 1; run 5000; expect reads 1");
+
     private CoreCheck() {}
 
     /**
      * Plays the known hard cases, and then random runs on all processors. Returns the first failure.
      *
+     * @param seed chooses the random runs; those of different seeds do not overlap
      * @param progress is told how many random runs have passed
      * @throws TimeoutException if a step of the core does not end. The message says where it is
      */
-    public static Optional<Failure> firstFailure(int runs, IntConsumer progress)
+    public static Optional<Failure> firstFailure(long seed, int runs, IntConsumer progress)
             throws InterruptedException, TimeoutException {
         var threads = new CopyOnWriteArrayList<Thread>();
         // Not closed, because that would wait for a step that never ends.
@@ -72,7 +84,7 @@ public final class CoreCheck {
             batches.add(workers.submit(CoreCheck::ofKnownCases));
             for (int first = 0; first < runs; first += RUNS_PER_BATCH) {
                 IntStream seeds = IntStream.range(first, Math.min(first + RUNS_PER_BATCH, runs));
-                batches.add(workers.submit(() -> seeds.mapToObj(CoreCheck::ofSeed)
+                batches.add(workers.submit(() -> seeds.mapToObj(run -> ofSeed((seed - 1) * MAX_RUNS + run))
                         .flatMap(Optional::stream)
                         .findFirst()));
             }
@@ -107,7 +119,7 @@ public final class CoreCheck {
     }
 
     private static Optional<Failure> ofKnownCases() {
-        return FaultScripts.FOR_WRONG_ANSWERS.stream()
+        return Stream.concat(FaultScripts.FOR_WRONG_ANSWERS.stream(), DUTIES.stream())
                 .map(Script::parse)
                 .flatMap(script -> Stream.of(Elections.values())
                         .map(elections -> new Script(script.size(), elections, script.moves())))
@@ -146,6 +158,9 @@ public final class CoreCheck {
 
     private static Failure shortened(Failure failure) {
         Script script = failure.script();
+        if (script.moves().stream().anyMatch(move -> move.verb() == Move.Verb.EXPECT)) {
+            return failure; // its expectation needs all moves
+        }
         String kind = kindOf(failure.thrown());
         // Without its restart, a crash would be a fair reason for an outage.
         Predicate<List<Move>> isFair = moves -> !(failure.thrown() instanceof AssertionError) || endsWithAllUp(moves);
@@ -179,16 +194,19 @@ public final class CoreCheck {
 
     /** How many of so many servers the core needs in its first election, and for its first commit, in words. */
     public static String quorums(int size) {
-        return "of " + size + " servers, " + fewest(size, "elect 1 %s; expect leader 1") + " elect a leader and "
-                + fewest(size, "elect 1; sync 1 %s; expect commit 1 1") + " commit an entry";
+        return "of " + size + " servers, " + fewest(size, "elect 1 %s", Raft::isLeader) + " elect a leader and "
+                + fewest(size, "elect 1; write 1; sync 1 %s", raft -> raft.log().commitIndex() > 0)
+                + " commit an entry";
     }
 
-    private static String fewest(int size, String moves) {
+    private static String fewest(int size, String moves, Predicate<Raft> hasSucceeded) {
         for (int count = 1; count <= size; count++) {
             String group =
                     IntStream.rangeClosed(1, count).mapToObj(String::valueOf).collect(joining(" "));
-            if (failureOf(Script.parse("servers " + size + "; " + moves.formatted(group)))
-                    .isEmpty()) {
+            var script = Script.parse("servers " + size + "; " + moves.formatted(group));
+            Run run = runOf(script);
+            script.moves().forEach(new ScriptedRun(run)::playIfPossible);
+            if (hasSucceeded.test(run.world().server(1).raft())) {
                 return String.valueOf(count);
             }
         }

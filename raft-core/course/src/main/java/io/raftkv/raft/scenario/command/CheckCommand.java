@@ -32,11 +32,11 @@ final class CheckCommand {
     }
 
     /** Returns whether the core has passed. */
-    boolean run(int runs) throws IOException, InterruptedException {
+    boolean run(long seed, int runs) throws IOException, InterruptedException {
         err.println("checking the core in " + runs + " random runs of 2 to " + Script.MAX_SIZE + " servers");
         Optional<CoreCheck.Failure> failure;
         try {
-            failure = CoreCheck.firstFailure(runs, passed -> printProgress(passed, runs));
+            failure = CoreCheck.firstFailure(seed, runs, passed -> printProgress(passed, runs));
         } catch (TimeoutException endless) {
             out.println("✗ " + endless.getMessage());
             return false;
@@ -45,10 +45,9 @@ final class CheckCommand {
             explain(failure.get());
             return false;
         }
-        out.println(
-                "✓ no guarantee was broken in " + runs + " runs, and the clusters recovered with all servers running");
+        out.println("✓ no guarantee was broken in " + runs + " runs; those with unchanged members also recovered");
         IntStream.of(3, 5).forEach(size -> out.println("  " + CoreCheck.quorums(size)));
-        out.println("  not checked: leases, and the code around the core; jepsen-lite/bin/jepsen-lite run tests those");
+        out.println("  not checked: leases, that transfers succeed, and the code around the core");
         return true;
     }
 
@@ -69,7 +68,7 @@ final class CheckCommand {
         String text = failure.script().toString();
         Path file = Files.writeString(Files.createTempFile("raft-failure-", ".txt"), text);
         out.println("✗ " + what + "\n\n" + text.indent(4));
-        out.println("Play it with a transcript: scenario " + file);
+        out.println("Play it with a transcript: raft-core/bin/scenario " + file);
         var scenario =
                 new ScriptedScenario(new Lesson("", "A run that this core fails", "", what, ""), Script.parse(text));
         out.println(ExplorerPage.offer(ScenarioRecording.of(scenario, 1, _ -> {})));

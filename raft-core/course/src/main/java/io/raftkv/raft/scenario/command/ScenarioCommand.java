@@ -119,7 +119,7 @@ public final class ScenarioCommand {
                 }
                 yield playAll(line.seed());
             }
-            case "check" -> new CheckCommand(out, err).run(line.runs()) ? WELL : FAILED;
+            case "check" -> new CheckCommand(out, err).run(line.seed(), line.runs()) ? WELL : FAILED;
             default -> isScript ? playFile(line) : play(named(line.what()).orElseThrow(), line);
         };
     }
@@ -199,6 +199,10 @@ public final class ScenarioCommand {
             var scenario = new ScriptedScenario(lesson, script);
             int status = play(scenario, line);
             if (status == WELL && (line.output() == Output.TRANSCRIPT || line.output() == Output.DIAGRAM)) {
+                long expectations = script.moves().stream()
+                        .filter(move -> move.verb() == Move.Verb.EXPECT)
+                        .count();
+                out.println("✓ no guarantee was broken" + (expectations == 0 ? "" : ", and each expectation is true"));
                 out.println(pageOf(scenario, line.seed()));
             }
             return status;

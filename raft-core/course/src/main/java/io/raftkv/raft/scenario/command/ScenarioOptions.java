@@ -30,8 +30,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
         sortOptions = false)
 final class ScenarioOptions {
 
-    private static final int MAX_RUNS = 10_000_000;
-
     /** What is printed. */
     enum Output {
         TRANSCRIPT,
@@ -67,7 +65,7 @@ final class ScenarioOptions {
             names = "--seed",
             order = 5,
             paramLabel = "N",
-            description = "vary delays and timeouts, with the same outcome (default 1)")
+            description = "vary the delays of a scenario, or the runs of 'check' (default 1)")
     private long seed = 1;
 
     @Option(
@@ -123,8 +121,9 @@ final class ScenarioOptions {
         if (options.names.size() > 1 && !options.wantsHelp) {
             throw new ParameterException(parser, "expected one scenario, not " + String.join(" and ", options.names));
         }
-        if (options.runs < 1 || options.runs > MAX_RUNS) {
-            throw new ParameterException(parser, "--runs is " + options.runs + ", but must be from 1 to " + MAX_RUNS);
+        if (options.runs < 1 || options.runs > CoreCheck.MAX_RUNS) {
+            throw new ParameterException(
+                    parser, "--runs is " + options.runs + ", but must be from 1 to " + CoreCheck.MAX_RUNS);
         }
         return options;
     }

@@ -9,7 +9,7 @@ public final class CheckInside implements IntFunction<String> {
     @Override
     public String apply(int runs) {
         try {
-            return CoreCheck.firstFailure(runs, _ -> {})
+            return CoreCheck.firstFailure(1, runs, _ -> {})
                     .map(failure -> "fails: " + failure.thrown() + "\n" + failure.script())
                     .orElseGet(() -> CoreCheck.quorums(5));
         } catch (InterruptedException | TimeoutException e) {

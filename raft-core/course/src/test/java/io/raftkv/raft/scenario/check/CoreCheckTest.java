@@ -46,7 +46,14 @@ class CoreCheckTest {
         var change =
                 Replacement.ofCore("core.Leader", "if (majorityIndex <= raft.log().commitIndex()) {", "if (true) {");
 
-        assertThat(check(List.of(change), CoreCheck.RUNS)).contains("gets no answer", "recover");
+        assertThat(check(List.of(change), CoreCheck.RUNS)).startsWith("fails");
+    }
+
+    @Test
+    void coreThatIsSafeBecauseItServesNoReadFails() throws IOException {
+        var change = Replacement.ofCore("core.ReadRounds", "confirmedRound >= confirmingRound &&", "false &&");
+
+        assertThat(check(List.of(change), CoreCheck.RUNS)).contains("0 reads were served", "read 1");
     }
 
     static Stream<Named<Mistake>> bugs() {
