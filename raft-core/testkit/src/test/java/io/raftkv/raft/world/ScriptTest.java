@@ -68,7 +68,7 @@ class ScriptTest {
             commit 2 2  | commit 2 1 | the commit index is 2
             log 2 1 1   | log 2 1    | the entries have the terms [1, 1]
             reads 0     | reads 1    | 0 reads were served
-            voters 2 1 2 3 | voters 2 1 2 | the members are {1, 2, 3}
+            voters 2 1 2 3 | voters 2 1 2 | the members are [1, 2, 3]
             """)
     void wrongExpectationSaysWhatIsTrue(String right, String wrong, String instead) {
         String begin = "elect 1; write leader; sync 1; expect " + right;
