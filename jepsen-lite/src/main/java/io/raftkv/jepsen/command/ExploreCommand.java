@@ -102,15 +102,23 @@ final class ExploreCommand extends Subcommand {
             var flags = command().getParseResult().matchedOptions();
             boolean hasBounds =
                     flags.stream().anyMatch(flag -> !flag.longestName().equals("--within"));
-            return hasBounds
-                    ? search(new StateSpace(validated(this::bounds)), Search.TO_THE_END, within, "")
-                    : searchInTurn();
+            return hasBounds ? search(spaceOfFlags(), Search.TO_THE_END, within, "") : searchInTurn();
         } catch (OutOfMemoryError full) {
             err().println(
                             "jepsen-lite explore: the memory is full; lower a bound, or allow more memory, for example with"
                                     + " RAFTKV_JAVA_OPTS=-Xmx8g");
             return JepsenLite.UNKNOWN;
         }
+    }
+
+    /** Five servers have too many states for two elections, so the search goes ahead where an entry is in danger. */
+    private StateSpace spaceOfFlags() {
+        var space = new StateSpace(validated(this::bounds));
+        return looksAhead() ? space.lookingAhead() : space;
+    }
+
+    private boolean looksAhead() {
+        return servers > 4;
     }
 
     private int searchInTurn() {
@@ -128,8 +136,8 @@ final class ExploreCommand extends Subcommand {
     }
 
     private int search(StateSpace space, int events, Duration time, String note) {
-        var last = new StateSpace.Progress[1];
-        var violation = space.search(progress -> {
+        var last = new StateSpace.Progress[] {new StateSpace.Progress(1, 0, Duration.ZERO, false)};
+        var violation = space.search(time, progress -> {
             last[0] = progress;
             err().println(describe(progress));
             return progress.elapsed().compareTo(time) < 0 && progress.steps() < events;
@@ -147,7 +155,10 @@ final class ExploreCommand extends Subcommand {
         }
         var found = violation.get();
         out().println(found.guarantee() + " is broken: " + found.what());
-        out().println(note.isEmpty() && finallyWithin == 0 ? "The shortest way there:" : "The way there:");
+        out().println(
+                        note.isEmpty() && finallyWithin == 0 && !looksAhead()
+                                ? "The shortest way there:"
+                                : "The way there:");
         for (int i = 0; i < found.way().size(); i++) {
             out().printf("%4d. %s%n", i + 1, found.way().get(i));
         }
@@ -165,7 +176,7 @@ final class ExploreCommand extends Subcommand {
                     parts.stream().skip(1).map(Action::parse).toList());
             out().println(
                             "To try other steps, save this script, and play it with raft-core/bin/scenario or in the explorer:");
-            out().print(script.toString().indent(4));
+            out().println(script.toString().indent(4).stripTrailing());
         }
         return JepsenLite.VIOLATION;
     }

@@ -128,6 +128,12 @@ class JepsenLiteTest extends CommandTest {
     }
 
     @Test
+    void exploreTakesFiveServersAndEndsWithItsTime() {
+        assertThat(run("explore", "--servers=5", "--within=1s")).isEqualTo(2);
+        assertThat(text(out)).contains("unknown: the time ran out");
+    }
+
+    @Test
     void searchDrawsWhatOneTestWouldDescribe() {
         assertThat(run("run", "--within=1s", "--clients=3")).isEqualTo(2);
         assertThat(text(err)).contains("--clients describes one test, but --within chooses another one for each seed");

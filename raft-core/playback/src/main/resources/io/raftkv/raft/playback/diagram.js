@@ -27,6 +27,7 @@ class Diagram {
             [name, Diagram.MARGIN + (i + 0.5) * (width - Diagram.MARGIN) / scene.processes.length]));
         const events = scene.steps.filter(Diagram.isEvent);
         this.rows = events.map((event, i) => ({event, y: Diagram.TOP + (i + 0.5) * Diagram.ROW}));
+        this.together = Map.groupBy(events, event => event.sentAfter);
         const shown = scene.steps.slice(0, count).filter(Diagram.isEvent).length;
         const seen = scene.steps.slice(0, known).filter(Diagram.isEvent).length;
         this.latest = events.slice(seen, shown);
@@ -82,7 +83,7 @@ class Diagram {
     /** A message leaves right after the last event before it. Messages that leave together begin one below the other. */
     heightOfSending(message) {
         if (message.sentAfter !== undefined) {
-            return (this.rows[message.sentAfter]?.y ?? 0) + 4;
+            return (this.rows[message.sentAfter]?.y ?? 0) + 4 + 5 * Math.min(4, this.together.get(message.sentAfter).indexOf(message));
         }
         const before = this.rows.findLast(({event}) => Diagram.timeOf(event) <= message.sent && event !== message);
         const together = this.rows.map(({event}) => event)
@@ -121,12 +122,11 @@ class Diagram {
         const begin = this.heightOfSending(message);
         const kind = [message.isInternal && "internal", message.isLost && "lost", isLatest && "latest"].filter(name => name).join(" ");
         if (message.isLost) {
-            const end = {x: (from + to) / 2, y: (begin + y) / 2};
-            const beside = (Diagram.lengthOf(message.text) / 2 + 12) * Math.sign(to - from);
+            const end = to - 20 * Math.sign(to - from);
             return svg("g", {class: `message ${kind}`},
-                svg("line", {x1: from, y1: begin, x2: end.x, y2: end.y}),
-                svg("path", {d: `M${end.x - 5} ${end.y - 5}l10 10m0 -10l-10 10`}),
-                this.text(message.text, end.x + beside, end.y + 4, kind));
+                svg("line", {x1: from, y1: begin, x2: end, y2: y}),
+                svg("path", {d: `M${end - 5} ${y - 5}l10 10m0 -10l-10 10`}),
+                this.text(message.text, this.onArrow(from, end, begin, y), y - 10, kind));
         }
         const angle = Math.atan2(y - begin, to - from) * 180 / Math.PI;
         return svg("g", {class: `message ${kind}`},

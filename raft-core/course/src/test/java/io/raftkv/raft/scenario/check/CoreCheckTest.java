@@ -56,6 +56,16 @@ class CoreCheckTest {
         assertThat(check(List.of(change), CoreCheck.RUNS)).contains("0 reads were served", "read 1");
     }
 
+    @Test
+    void readThatOnlyTheAskingFollowerConfirmsFailsSoon() throws IOException {
+        var change = Replacement.ofCore(
+                "core.ReadRounds",
+                "isMajority(server -> server == raft.self() || server == read.from())",
+                "isVoter(read.from())");
+
+        assertThat(check(List.of(change), CoreCheck.RUNS / 10)).contains("Linearizable reads");
+    }
+
     static Stream<Named<Mistake>> bugs() {
         return Mistakes.ALL.stream().filter(bug -> !bug.example().isEmpty()).map(bug -> Named.of(bug.id(), bug));
     }
