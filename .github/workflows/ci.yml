@@ -23,6 +23,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - uses: ./.github/actions/tools
       - run: .ci/run ${{ matrix.stages }}
       - if: failure()
@@ -44,6 +45,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - uses: ./.github/actions/tools
       - run: mvn -B package -Dmaven.test.skip=true && .ci/downloads target/release --tester
       - uses: ./jepsen-lite
@@ -62,6 +64,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: raft-core/bin/scenario first-election
       - run: raft-core/bin/exercise start elections
       - run: raft-core/bin/explorer --print
@@ -86,6 +89,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: raft-core\bin\scenario first-election
       - run: raft-core\bin\exercise start elections
       - run: raft-core\bin\explorer --print first-election

@@ -28,6 +28,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: raft-core/bin/manual --print
       - uses: actions/upload-pages-artifact@v5
         with:

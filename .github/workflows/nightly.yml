@@ -39,6 +39,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - uses: ./.github/actions/tools
       # Some jobs run commands of the checkout as another user.
       - run: chmod o+x "$HOME" && .ci/nightly ${{ matrix.job }}

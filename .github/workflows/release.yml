@@ -22,6 +22,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: ./.github/actions/maven
       - uses: ./.github/actions/tools
       - run: .ci/run
       - run: .ci/release "${GITHUB_REF_NAME#v}" "$GITHUB_REPOSITORY"
