@@ -128,7 +128,7 @@ nav:
       - What it finds:
           - jepsen-lite/docs/injected-bugs.md
           - jepsen-lite/docs/coverage.md
-          - jepsen-lite/docs/etcd-bugs.md
+          - jepsen-lite/docs/public-bugs.md
   - Embed:
       - raft-core/README.md
       - raft-core/docs/comparison.md

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.campaign.Coverage;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.internal.RoleSequences;
+import io.raftkv.jepsen.nemesis.internal.SystemNemeses;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.system.internal.SystemDescription;
@@ -22,6 +23,21 @@ record SystemMode(RunCommand run, Path file) implements Mode {
 
     /** The usual time to start the servers of a system, and to read everything back. */
     private static final Duration OVERHEAD_OF_RUN = Duration.ofSeconds(5);
+
+    /** What a run of a search with a time has. */
+    private enum Turn {
+        PLAN,
+        POWER_LOSS,
+        ROLES,
+        CRASH_POINTS
+    }
+
+    /** A slow system gets no further in ten minutes. Power losses have found the most bugs. */
+    private static final List<Turn> FIRST_TURNS = List.of(Turn.PLAN, Turn.PLAN, Turn.POWER_LOSS, Turn.ROLES, Turn.PLAN);
+
+    /** Sequences over roles and crash points need many tries. */
+    private static final List<Turn> LATER_TURNS =
+            List.of(Turn.CRASH_POINTS, Turn.ROLES, Turn.PLAN, Turn.ROLES, Turn.CRASH_POINTS, Turn.ROLES, Turn.PLAN);
 
     private static final List<String> OF_ONE_TEST =
             List.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit");
@@ -85,16 +101,20 @@ record SystemMode(RunCommand run, Path file) implements Mode {
                 : spec;
     }
 
-    /**
-     * Empty for random faults. The plan comes first, but a search with a time gives every other run to the sequences over roles,
-     * which need many tries, and two of three when the plan is complete.
-     */
+    /** Empty for random faults. Without a time, a search has only the runs that its plan needs. */
     private List<String> nextKinds(SystemWorld systemWorld, Coverage plan, int servers, long turn) {
         List<String> owed =
                 plan.faultToRetry().map(List::of).orElseGet(() -> systemWorld.nextKinds(plan.untriedFaults(), servers));
-        List<String> roles = systemWorld.withRoles(servers, turn / 2);
-        boolean isTurnOfRoles = run.within != null && (owed.isEmpty() ? turn % 3 > 0 : turn % 2 == 1);
-        return isTurnOfRoles && !roles.isEmpty() ? roles : owed;
+        Turn next = turn < FIRST_TURNS.size()
+                ? FIRST_TURNS.get((int) turn)
+                : LATER_TURNS.get(Math.floorMod(turn - FIRST_TURNS.size(), LATER_TURNS.size()));
+        List<String> wanted = switch (run.within == null ? Turn.PLAN : next) {
+            case PLAN -> owed;
+            case POWER_LOSS -> Nemeses.POWER_LOSSES;
+            case ROLES -> systemWorld.withRoles(servers, turn / 2);
+            case CRASH_POINTS -> List.of(SystemNemeses.CRASH_POINTS);
+        };
+        return !wanted.isEmpty() && systemWorld.kinds(servers).containsAll(wanted) ? wanted : owed;
     }
 
     private String describePlan(SystemWorld systemWorld, TestSpec usual) {

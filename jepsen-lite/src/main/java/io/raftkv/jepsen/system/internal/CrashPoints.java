@@ -27,7 +27,7 @@ record CrashPoints(SystemServers servers, SystemMachines machines, RandomGenerat
         int kind = Shell.knows("strace") ? random.nextInt(4) : 0;
         Optional<String> point = kind == 0
                 ? atLine(id)
-                : kind == 1 ? atCall(id, RENAMES, 1, "rename") : atCall(id, SYNCS, random.nextInt(1, 6), "fsync");
+                : kind == 1 ? atCall(id, RENAMES, 1, "rename") : atCall(id, SYNCS, random.nextInt(1, 9), "fsync");
         servers.kill(id);
         return point;
     }

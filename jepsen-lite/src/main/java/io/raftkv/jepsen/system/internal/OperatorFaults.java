@@ -35,6 +35,8 @@ final class OperatorFaults {
 
     private static final Duration BETWEEN_TRIES = Duration.ofMillis(500);
 
+    private static final int CRASHES_IN_SERIES = 4;
+
     private final SystemDescription system;
     private final SystemServers servers;
     private final SystemMachines machines;
@@ -103,31 +105,42 @@ final class OperatorFaults {
         };
     }
 
-    /** One crash in three follows the restart of the same server at once, so that it meets its recovery. */
+    /**
+     * Half of the crashes begin a series: the server stays down until it lags, and then crashes several times right after its start. So
+     * these meet its recovery, and the transfer of what it has missed.
+     */
     private boolean crashUntilHealed(List<Long> ids, Runnable onHit) {
         var random = new SplittableRandom(run.plan().spec().seed());
         var points = new CrashPoints(servers, machines, random);
-        long id = ids.getFirst();
-        while (!isHealed() && servers.table().crashes().isEmpty()) {
-            if (servers.table().isRunning(id) && servers.reserve(id)) {
-                String name = servers.place(id).name();
-                run.recorder()
-                        .observed("crash", name + " at " + points.crash(id).orElse("no particular point"));
-                onHit.run();
-                servers.release(id);
+        for (long id = ids.getFirst(); mayCrash(); id = ids.get(random.nextInt(ids.size()))) {
+            boolean isSeries = random.nextBoolean();
+            crash(id, points, onHit, isSeries && ids.size() > 1 ? system.faultInterval() : Duration.ZERO);
+            for (int more = isSeries ? CRASHES_IN_SERIES : 0; more > 0 && mayCrash(); more--) {
+                crash(id, points, onHit, Duration.ZERO);
             }
-            if (random.nextInt(3) > 0) {
-                long restarted = id;
-                Poll.until(
-                        system.faultInterval(),
-                        () -> isHealed() || servers.whyNotReady(restarted).isEmpty());
-                Poll.pause(Duration.ofMillis(
-                        random.nextLong(1, 2 + system.faultInterval().toMillis() / 3)));
-                id = ids.get(random.nextInt(ids.size()));
-            }
-            Poll.pause(BETWEEN_TRIES.dividedBy(5));
+            long restarted = id;
+            Poll.until(
+                    system.faultInterval(),
+                    () -> isHealed() || servers.whyNotReady(restarted).isEmpty());
+            Poll.pause(Duration.ofMillis(
+                    random.nextLong(1, 2 + system.faultInterval().toMillis() / 3)));
         }
         return false;
+    }
+
+    private boolean mayCrash() {
+        return !isHealed() && servers.table().crashes().isEmpty();
+    }
+
+    private void crash(long id, CrashPoints points, Runnable onHit, Duration down) {
+        if (servers.table().isRunning(id) && servers.reserve(id)) {
+            String name = servers.place(id).name();
+            run.recorder().observed("crash", name + " at " + points.crash(id).orElse("no particular point"));
+            onHit.run();
+            Poll.until(down, this::isHealed);
+            servers.release(id);
+        }
+        Poll.pause(BETWEEN_TRIES.dividedBy(5));
     }
 
     private boolean stop(long id, Queue<Runnable> repairs) {

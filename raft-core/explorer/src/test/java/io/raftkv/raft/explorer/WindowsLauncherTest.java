@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "raftkv.wine", matches = "true")
 class WindowsLauncherTest {
 
+    private static final Path PREFIX = Path.of(System.getProperty("user.home"), ".cache/raft-kv/wine");
+
     @TempDir
     static Path temporary;
 
@@ -27,6 +29,7 @@ class WindowsLauncherTest {
 
     @BeforeAll
     static void install() throws IOException {
+        Files.createDirectories(PREFIX);
         root = temporary.resolve("a student's clone");
         Path core = root.resolve("raft-core");
         Files.copy(
@@ -44,9 +47,10 @@ class WindowsLauncherTest {
         Path output = temporary.resolve("output");
         var builder = new ProcessBuilder("wine", "cmd", "/c", "raft-core\\bin\\explorer");
         builder.command().addAll(List.of(arguments));
-        // Wine's server outlives the command, and keeps its directory busy.
-        builder.environment()
-                .put("WINEPREFIX", Path.of("target/wine").toAbsolutePath().toString());
+        // Wine's server outlives the command, and keeps its directory busy. That has a link to the root directory,
+        // which an upload of
+        // the checkout's reports would follow.
+        builder.environment().put("WINEPREFIX", PREFIX.toString());
         builder.environment().put("WINEDEBUG", "-all");
         builder.environment().put("WINEDLLOVERRIDES", "mscoree=;mshtml=");
         builder.directory(root.toFile()).redirectErrorStream(true).redirectOutput(output.toFile());
