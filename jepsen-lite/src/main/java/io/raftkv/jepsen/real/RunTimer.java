@@ -3,6 +3,7 @@ package io.raftkv.jepsen.real;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.nemesis.internal.RoleSequences;
 import io.raftkv.jepsen.os.Poll;
 import io.raftkv.jepsen.process.HarnessException;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -48,16 +50,30 @@ public final class RunTimer {
         return executor;
     }
 
-    /** Passes each step to an action at its time, counted from now. */
+    /**
+     * Passes each step to an action at its time, counted from now. In sequences over roles, the order and the distances matter more
+     * than the times, so a step that is late also delays the next one: at least half of their distance remains.
+     */
     void start(Schedule schedule, Consumer<Step> action) {
         long begun = System.nanoTime();
+        boolean keepsDistances =
+                schedule.steps().stream().anyMatch(step -> step.nemesis().equals(RoleSequences.NAME));
+        var lastEnd = new AtomicLong(begun);
+        Duration previous = Duration.ZERO;
         for (Step step : schedule.steps()) {
+            long leastNanos = keepsDistances ? step.at().minus(previous).toNanos() / 2 : 0;
+            previous = step.at();
             Runnable task = () -> {
+                long earliest = lastEnd.get() + leastNanos;
+                while (earliest - System.nanoTime() > 0) {
+                    Poll.pause(Duration.ofNanos(earliest - System.nanoTime()));
+                }
                 long delay = System.nanoTime() - begun - step.at().toNanos();
                 if (delay > TOLERATED_DELAY.toNanos()) {
                     delays.add(delay);
                 }
                 action.accept(step);
+                lastEnd.set(System.nanoTime());
             };
             var _ = executor.schedule(task, step.at().toNanos(), TimeUnit.NANOSECONDS);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.os.Poll;
 import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
 class RunTimerTest {
@@ -19,6 +20,23 @@ class RunTimerTest {
             timer.await(() -> {});
 
             assertThat(timer.lateness()).contains("of the steps ran late, by up to");
+        } finally {
+            timer.executor().shutdownNow();
+        }
+    }
+
+    @Test
+    void slowStepOfASequenceDoesNotShrinkItsFaultToNothing() throws InterruptedException {
+        var timer = new RunTimer();
+        var ends = new LinkedBlockingQueue<Long>();
+        try {
+            timer.start(Schedule.parse("0ms roles start pause leader\n200ms roles end resume all"), step -> {
+                Poll.pause(Duration.ofMillis(step.at().isZero() ? 300 : 0));
+                ends.add(System.nanoTime());
+            });
+
+            long paused = ends.take();
+            assertThat(Duration.ofNanos(ends.take() - paused)).isGreaterThanOrEqualTo(Duration.ofMillis(100));
         } finally {
             timer.executor().shutdownNow();
         }

@@ -84,18 +84,21 @@ public record RoleSequences(List<String> companions, Duration failover) implemen
         /** The companions that must still occur. */
         private final List<String> owed = new ArrayList<>();
 
+        private final boolean isLast;
         private Duration now = Duration.ZERO;
 
         Sequence(RandomGenerator random, int nodes, boolean isLast) {
             this.random = random;
             this.nodes = nodes;
+            this.isLast = isLast;
             if (isLast) {
                 owed.addAll(companions);
             }
-            switch (random.nextInt(6)) {
+            switch (random.nextInt(companions.stream().allMatch(LOAD::equals) ? 6 : 8)) {
                 case 0, 1, 2 -> deposeLeader();
                 case 3 -> leaveFollowerBehind();
                 case 4 -> exchangeMajority();
+                case 6, 7 -> interruptOperation();
                 default -> changeLeadersQuickly();
             }
             endCompanions();
@@ -128,6 +131,20 @@ public record RoleSequences(List<String> companions, Duration failover) implemen
             repair = lose(random.nextBoolean() ? FORMER_FOLLOWER : LEADER, random.nextInt(2));
             pass(0.05, 0.6);
             end(repair);
+        }
+
+        /** An operation waits for a follower that is lost, and then its leader is lost, too. */
+        private void interruptOperation() {
+            Fault repair = lose(FOLLOWER);
+            pass(0.6, 1.4);
+            operate(FORMER_FOLLOWER);
+            pass(0.02, 0.2);
+            Fault other = lose(LEADER, random.nextInt(1, 4)); // a kill would end the operation, too
+            pass(0.4, 0.9);
+            end(repair);
+            if (!other.equals(repair)) {
+                end(other);
+            }
         }
 
         /** A bare majority with a lagging server comes back, and one of them is then replaced by one that has missed all that. */
@@ -211,7 +228,7 @@ public record RoleSequences(List<String> companions, Duration failover) implemen
         }
 
         private void silence() {
-            if (companions.contains(LOAD) && random.nextBoolean()) {
+            if (companions.contains(LOAD) && (isLast || random.nextBoolean())) {
                 steps.add(new Step(now, LOAD, Step.Phase.START, new Fault.Silence()));
             }
         }
