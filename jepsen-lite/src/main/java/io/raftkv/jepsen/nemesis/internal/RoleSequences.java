@@ -136,6 +136,7 @@ public record RoleSequences(List<String> companions, Duration failover) implemen
         /** An operation waits for a follower that is lost, and then its leader is lost, too. */
         private void interruptOperation() {
             Fault repair = lose(FOLLOWER);
+            burst();
             pass(0.6, 1.4);
             operate(FORMER_FOLLOWER);
             pass(0.02, 0.2);
