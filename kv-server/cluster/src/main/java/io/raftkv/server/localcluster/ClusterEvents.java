@@ -31,7 +31,7 @@ final class ClusterEvents {
     private final Map<LocalMember, LocalProcess> latest = new HashMap<>();
 
     private final @Nullable Supervisor supervisor;
-    private boolean logsShown;
+    private volatile boolean logsShown;
 
     /** As of the last step. */
     private volatile LocalClusterState state;
@@ -56,7 +56,7 @@ final class ClusterEvents {
      * Prints important log lines from now on. While a cluster starts, elections and unreachable peers are normal and
      * not worth printing.
      */
-    synchronized void showLogs() {
+    void showLogs() {
         logsShown = true;
     }
 
