@@ -45,8 +45,8 @@ public final class Template {
 
     /** The model of a cluster, on which those tests run. */
     private static final List<String> WORLD = List.of("""
-            Action Checks DeltaDebugging Figure3 GuaranteeBroken ModelDisk ModelServer RandomActions Reads Run
-            Shortening Step World package-info""".split("\\s"));
+            Action Checks DeltaDebugging Figure3 GuaranteeBroken ModelDisk ModelServer Move RandomActions Reads Run
+            Script ScriptedRun Shortening Step World package-info""".split("\\s"));
 
     /** Not read by the class's initializer, which would wrap the error about a missing file. */
     private static @Nullable SortedMap<String, String> project;
