@@ -71,6 +71,18 @@ class ManualSiteTest {
     }
 
     @Test
+    void linksOfTheBookToMethodsLeadToTheirLines() {
+        pages.forEach((page, html) -> {
+            if (page.toString().matches(".*/book/\\d-.*")) {
+                assertThat(html)
+                        .as("%s", page)
+                        .contains(".java.html#line-")
+                        .doesNotContainPattern("\\.java\\.html\"><code>(\\w+\\.)?[a-z]");
+            }
+        });
+    }
+
+    @Test
     void eachChapterHasAProblemALessonAndFoldedCode() {
         assertThat(pages.keySet().stream()
                         .filter(page -> page.toString().matches(".*/book/\\d-.*"))

@@ -319,7 +319,7 @@ addEventListener("hashchange", openAddress);
 
 addEventListener("keydown", event => {
     // On a closed list, the browser would choose another item at once, and so begin another run.
-    const isOnList = event.target.matches?.(".setup select") && /^(Arrow.*|Page.*|Home|End|\S)$/.test(event.key);
+    const isOnList = event.target.matches?.("#lesson, #size, #mistake") && /^(Arrow.*|Page.*|Home|End|\S)$/.test(event.key);
     if (isOnList && !event.ctrlKey && !event.metaKey && !event.altKey) {
         event.preventDefault();
         if (/Up|Down/.test(event.key)) {
