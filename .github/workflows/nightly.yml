@@ -56,6 +56,7 @@ jobs:
             target/coverage/html
             target/etcd/reports
             target/fuzz
+            target/public-bugs/bugs-*
             target/recovery/**/n*.log
             target/releases/runs
             target/systems
