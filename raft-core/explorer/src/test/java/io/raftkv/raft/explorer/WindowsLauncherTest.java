@@ -48,8 +48,7 @@ class WindowsLauncherTest {
         var builder = new ProcessBuilder("wine", "cmd", "/c", "raft-core\\bin\\explorer");
         builder.command().addAll(List.of(arguments));
         // Wine's server outlives the command, and keeps its directory busy. That has a link to the root directory,
-        // which an upload of
-        // the checkout's reports would follow.
+        // which an upload of the checkout's reports would follow.
         builder.environment().put("WINEPREFIX", PREFIX.toString());
         builder.environment().put("WINEDEBUG", "-all");
         builder.environment().put("WINEDLLOVERRIDES", "mscoree=;mshtml=");
